@@ -70,8 +70,9 @@ final class MessageStamps {
         }
         SinkInput sender = original.owner.sinkInput(original);
         List<Properties.Entry> entries = new ArrayList<>(message.properties().entries());
+        String senderId = senderId(original);
         if (namesSender) {
-            nameSender(entries, senderId(original), sender);
+            nameSender(entries, senderId, sender);
         }
         tracks &= !sender.republishedBy().contains(SinkInput.RECEIPT); // a rule must not make receipts of receipts
         String id = Message.idOf(message.properties());
@@ -83,7 +84,7 @@ final class MessageStamps {
         Message stamped =
                 message.withTopic(message.topic(), Properties.of(entries)).withTracking(tracks && supported);
         if (stamped.isTracked() && status.hasFormat(FormatVersion.RECEIPT_PARTIES)) {
-            String clientId = fullSenderId(original);
+            String clientId = withTenant(senderId, original.publisher);
             stamped = stamped.trackedFrom(new Sender(clientId, sender.identity().user()));
         }
         Publication publication = original.withMessage(stamped);
@@ -120,10 +121,8 @@ final class MessageStamps {
         return ofClient && RESERVED.stream().anyMatch(id::startsWith) ? ESCAPE + id : id;
     }
 
-    /** Like {@link #senderId}, but keeps the prefix of the client's tenant. */
-    private static String fullSenderId(Publication publication) {
-        String id = senderId(publication);
-        String full = publication.publisher;
+    /** Prefixes a result of {@link #senderId} with the tenant of the publisher's full client id. */
+    private static String withTenant(String id, String full) {
         if (id.startsWith(ESCAPE)) {
             return full.substring(0, full.length() - Namespace.local(full).length()) + id;
         }
