@@ -314,7 +314,7 @@ public final class Node {
 
     /** Like {@link #findWaits(String, Consumer)}, and also names the full readers of this topic's receipts. */
     public void findWaits(String clientId, String topic, Consumer<ClientWaits> waits) {
-        eachShard(shard -> waits.accept(shard.waits(clientId, topic.isEmpty() ? clientId : topic)));
+        eachShard(shard -> waits.accept(shard.waits(clientId, topic)));
     }
 
     /** Sets the configured declarations of groups by {@code $share/name/filter}. Thread-safe. */

@@ -354,7 +354,8 @@ final class Shard implements ShardLifecycle {
                         delayedPublisher.waiting(clientId))
                 .filter(Objects::nonNull)
                 .toList();
-        List<String> readers = Stream.of(Namespace.tenantOf(clientId), Namespace.tenantOf(topic))
+        List<String> readers = (topic.isEmpty() ? Stream.of(clientId) : Stream.of(clientId, topic))
+                .map(Namespace::tenantOf)
                 .distinct()
                 .map(tracked::fullReader)
                 .filter(Objects::nonNull)
