@@ -121,7 +121,10 @@ public final class SinkAppends implements FanOut.Sinks {
         return rules == null ? null : rules.fullSink(topic);
     }
 
-    /** Returns whether a sink is full for the receipts of this topic's tenant. */
+    /**
+     * Returns whether a sink is full for the receipts of this topic's tenant. Unlike {@link #hasFullReader}, it works at
+     * every format version, and does not wait for a poll.
+     */
     private static boolean rejectsReceipts(SinkRouter rules, String topic) {
         if (!Namespace.isScoped(topic)) {
             return false;
