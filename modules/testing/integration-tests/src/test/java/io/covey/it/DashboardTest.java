@@ -14,6 +14,7 @@ import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -171,6 +172,7 @@ class DashboardTest {
     }
 
     @Test
+    @Tag("integrations")
     void theOverviewLeadsToTheDeadLettersOfASink() throws Exception {
         node.patch(
                 "/api/v1/configuration",
@@ -190,6 +192,7 @@ class DashboardTest {
     }
 
     @Test
+    @Tag("integrations")
     void aTraceShowsTheStepsAtASink() throws Exception {
         node.patch(
                 "/api/v1/configuration",
@@ -214,6 +217,7 @@ class DashboardTest {
     }
 
     @Test
+    @Tag("integrations")
     void twoDevicesWithOneClientIdAreTold() throws Exception {
         MqttClient device = client("twin");
         device.connect();
@@ -262,6 +266,7 @@ class DashboardTest {
     }
 
     @Test
+    @Tag("integrations")
     void aClientIsSubscribedOnItsBehalfAndItsQueueMoves() throws Exception {
         MqttConnectOptions lasting = new MqttConnectOptions();
         lasting.setCleanSession(false);
@@ -356,6 +361,7 @@ class DashboardTest {
     }
 
     @Test
+    @Tag("integrations")
     void aUserIsAddedWithARuleAndItsClientIsBanned() throws Exception {
         browser.go("users");
         browser.named("Add a user").click();
@@ -448,6 +454,7 @@ class DashboardTest {
     }
 
     @Test
+    @Tag("integrations")
     void usersAreImportedFromASpreadsheetAndFoundInTheAuditLog() throws Exception {
         Path file = Files.writeString(
                 directory.resolve("users.csv"), "User;Password\r\nküche;secret\r\n", StandardCharsets.UTF_16);

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.testcontainers.DockerClientFactory;
@@ -27,6 +28,7 @@ import org.testcontainers.containers.Network;
 
 /** The container image, as an operator meets it. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("packaging")
 class ImageTest {
     /** Includes the class archive (75 MB on Java 25), RocksDB (13 MB), Kafka (21 MB) and protobuf (2 MB). */
     private static final long SIZE_BYTES_MAX = 320_000_000;

@@ -24,6 +24,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -141,6 +142,7 @@ class PrometheusTest {
     }
 
     @Test
+    @Tag("packaging")
     void promtoolHasNothingToSay() throws Exception {
         ExternalTools.requirePrometheus();
         Path page = Files.writeString(work.resolve("page.txt"), node.get("/metrics"));

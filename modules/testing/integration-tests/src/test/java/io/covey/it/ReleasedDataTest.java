@@ -77,6 +77,7 @@ public class ReleasedDataTest {
 
     /** Follows docs/guides/operate/backup.md: backs up a running node, and restores the file to one node of a new cluster. */
     @Test
+    @Tag("search")
     void ofOneNodeAfterABackupAndARestoreToACluster() throws Exception {
         Path data = NodeProcess.newData("restored");
         Files.createDirectories(data);
@@ -95,6 +96,7 @@ public class ReleasedDataTest {
 
     /** The file is the response of {@code GET /api/v1/backup} at bb93239, whose clients are owed the same. */
     @Test
+    @Tag("search")
     void ofABackupFileRestoredToAnotherPartitionCount() throws Exception {
         Path data = NodeProcess.newData("redistributed");
         Path file = new Release("dev-bb93239").unpackBackup(data);

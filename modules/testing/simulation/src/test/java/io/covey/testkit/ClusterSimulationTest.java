@@ -67,7 +67,7 @@ class ClusterSimulationTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("search")
     void nothingIsLostWhenAWholeZoneFails() {
         List<String> faults = faultsOf(ClusterShape.ZONES, 12);
 

@@ -91,6 +91,7 @@ class ClusterSecretTest {
     }
 
     @Test
+    @Tag("faults")
     void aMemberWithoutASecretAndPlainHazelcastAreRejected() {
         try (PlainMembers members = new PlainMembers()) {
             HazelcastInstance first = members.start(secret("the right secret", true));
@@ -120,6 +121,7 @@ class ClusterSecretTest {
 
     /** One rolling restart: each node in turn gets the new secret and still accepts the former one. Then that one goes. */
     @Test
+    @Tag("faults")
     void aClusterChangesItsSecretWhileItRunsAndIsNeverOpen() {
         ClusterSecret before = secret("the first secret", true);
         ClusterSecret after = secret("the second secret", true);

@@ -139,6 +139,7 @@ class EncryptionTest {
     }
 
     @Test
+    @Tag("faults")
     void theSecretRotatesInARunningCluster() {
         List<ClusterSettings> settings = TestMember.settings(3, 1, 0);
         TestMember old = start(with(settings.get(0), REQUIRED));
@@ -164,6 +165,7 @@ class EncryptionTest {
     }
 
     @Test
+    @Tag("faults")
     void aNodeWithTheOppositeSettingDoesNotJoinAndBothSidesLogIt() throws InterruptedException {
         for (List<Mode> modes : List.of(List.of(REQUIRED, DISABLED), List.of(DISABLED, REQUIRED))) {
             List<ClusterSettings> settings = TestMember.settings(2, 1, 0);
@@ -231,6 +233,7 @@ class EncryptionTest {
 
     /** The input and output threads race to find the failure. The alert must be sent whichever of them wins. */
     @Test
+    @Tag("faults")
     void everyPeerWithoutACertificateReceivesTheAlert() throws Exception {
         ClusterSettings settings = with(TestMember.settings(1, 1, 0).get(0), REQUIRED);
         TestMember member = start(settings);

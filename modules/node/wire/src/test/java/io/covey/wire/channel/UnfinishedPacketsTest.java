@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -81,6 +82,7 @@ class UnfinishedPacketsTest {
 
     /** Netty keeps the beginning of a frame, so Covey sees no packet yet. */
     @Test
+    @Tag("memory")
     void partsOfWebSocketFramesCount() throws Exception {
         ListenerSettings listener = ListenerSettings.webSocket("ws", WireFixture.HOST, 0);
         try (WireFixture fixture = new WireFixture(new FakeBroker(), 1, gate, listener)) {

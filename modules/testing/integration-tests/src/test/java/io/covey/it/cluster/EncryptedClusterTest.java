@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Captures the traffic between two nodes before and after they switch to encryption. */
 @BesideOthers
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("faults")
 class EncryptedClusterTest {
     private static final String SECRET = "cluster.secret=a secret that is long enough for encryption";
 

@@ -27,6 +27,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,6 +71,7 @@ class ClusterAdministrationTest {
     }
 
     @Test
+    @Tag("faults")
     void aNodeThatWasDownAppliesAllChangesBeforeItAcceptsAClient() throws Exception {
         String file = Files.readString(passwords);
         cluster.node(2).kill();
@@ -147,6 +149,7 @@ class ClusterAdministrationTest {
     }
 
     @Test
+    @Tag("integrations")
     void aHundredThousandUsersAreImportedByOneCommand() throws Exception {
         String hash = Files.readAllLines(passwords).get(0).split(":", 2)[1];
         StringBuilder lines = new StringBuilder();

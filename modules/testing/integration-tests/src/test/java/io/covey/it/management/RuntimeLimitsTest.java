@@ -31,6 +31,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +48,7 @@ class RuntimeLimitsTest {
             IntStream.range(0, 16).mapToObj(i -> "offline-" + i).toList();
 
     @Test
+    @Tag("faults")
     void restartedNodesDropNothingByTheLimitInTheirFile() throws Exception {
         try (ClusterProcesses cluster = ClusterProcesses.start(3, List.of("mqtt.queue.messages=" + LIMIT_IN_FILE))) {
             configure(cluster.node(0), "mqtt.queue.messages=1000000");

@@ -46,6 +46,7 @@ class ContainerIsolationTest {
     /** Changes no interface, so the minute that the image takes to build is spent beside other tests. */
     @Test
     @Timeout(value = 6, unit = TimeUnit.MINUTES)
+    @Tag("packaging")
     void theImageRunsWithoutANetwork() throws Exception {
         Process run = new ProcessBuilder("docker", "run", "--rm", "--network=none", NodeImage.name(), "--help")
                 .redirectErrorStream(true)
