@@ -24,10 +24,11 @@ class ListenersClosedTest {
             Wire session =
                     probe.accepted(probe.connect("kept").persistent(), false).subscribe(probe.topic("#"), 1);
             session.disconnect();
-            // In this order: a kill can leave a batch on only one backup, which would not vote after its restart
-            // until the batch has all its replicas (ADR 0014). With two nodes, no more batches are applied.
-            cluster.node(1).terminate();
+            cluster.node(1).kill();
             cluster.node(2).kill();
+            // A batch in flight may have reached only this backup. With that disk, the node would not vote until the
+            // batch has all three replicas (ADR 0014).
+            cluster.replaceDisk(1);
 
             cluster.launch(1);
             NodeProcess joining = cluster.node(1);
