@@ -12,8 +12,8 @@ final class TransportHeap {
     /** BoringSSL keeps about 6 KB more outside the heap. */
     private static final int NATIVE_TLS_BYTES = 1_536;
 
-    /** From 6 KB with an OpenSSL client to 10 KB with a Java client. */
-    private static final int JAVA_TLS_BYTES = 9 << 10;
+    /** Java 17 takes from 6 KB with an OpenSSL client to 10 KB with a Java client. Java 25 takes 6 KB with the latter. */
+    private static final int JAVA_TLS_BYTES = (Runtime.version().feature() >= 25 ? 6 : 9) << 10;
 
     private TransportHeap() {}
 
