@@ -127,6 +127,7 @@ class PrometheusTest {
                 "covey_storage_failures_total",
                 "covey_certificate_expiry_seconds", // TlsTest
                 "covey_revocation_list_expiry_seconds", // TlsOptionsTest
+                "covey_health_findings", // a healthy node has no series
                 "covey_recovery_waiting",
                 "covey_admin_failures_total", // AdminRequestsTest
                 "covey_management_refused_total", // AccessGuardTest
