@@ -61,6 +61,11 @@ final class LocalCluster {
         return launch(verb + " " + node, "cluster", verb, Integer.toString(node));
     }
 
+    /** Starts {@code scripts/cluster heal}. */
+    Command beginHeal() {
+        return launch("heal", "cluster", "heal");
+    }
+
     /** Starts an online backup through the given node. */
     Command beginBackup(int node) {
         String file = directory.resolve("backup").toString();

@@ -85,7 +85,9 @@ public final class MillionOptions {
         Options.requireRange("--broadcasts", broadcasts, 1, 100_000);
         Options.requireRange("--command-window", commandWindow, 1, 65_535);
         Options.requireRange("--sample", sample, 1, 100_000);
-        Step.parse(steps);
+        Options.require(
+                !Step.parse(steps).contains(Step.PARTITION) || System.getenv("COVEY_CLUSTER_ISOLATION") != null,
+                "--steps: partition needs COVEY_CLUSTER_ISOLATION=1; see scripts/cluster --help");
         connectedFleet().check();
     }
 

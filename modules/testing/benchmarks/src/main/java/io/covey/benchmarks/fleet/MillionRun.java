@@ -20,13 +20,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** Starts a cluster that holds a registered fleet, operates it under load, and checks that nothing was lost. */
 public final class MillionRun {
     private static final int POLL_MILLIS = 100;
     private static final List<Integer> FIRST_NODES = List.of(1, 2, 3);
     private static final int ADDED_NODE = 4;
-    private static final int STALL_SECONDS = 25;
+    private static final int FAULT_SECONDS = 25;
 
     private final TargetOptions target;
     private final MillionOptions options;
@@ -196,7 +197,8 @@ public final class MillionRun {
             case DELETE -> deleteFleet();
             case KILL -> stop("kill", List.of(1));
             case REJOIN -> start(List.of(1));
-            case STALL -> stall();
+            case STALL -> interrupt(cluster.begin("pause", 1), () -> cluster.begin("resume", 1));
+            case PARTITION -> interrupt(cluster.begin("isolate", 1), cluster::beginHeal);
             case ROLLING -> restartOneByOne();
             case ADD -> start(List.of(ADDED_NODE));
             case DRAIN -> stop("drain", List.of(ADDED_NODE));
@@ -323,13 +325,13 @@ public final class MillionRun {
         return Double.isNaN(secondsOrNan) ? seconds : Math.max(secondsOrNan, seconds);
     }
 
-    /** Freezes node 1 until the others have failed over, and lets it rejoin with its memory. */
-    private void stall() throws InterruptedException {
-        complete(List.of(cluster.begin("pause", 1)));
+    /** Keeps a node's fault until the others have failed over, and then lets the node rejoin with its memory. */
+    private void interrupt(Command fault, Supplier<Command> repair) throws InterruptedException {
+        complete(List.of(fault));
         try {
-            pause(STALL_SECONDS, "the end of the stall");
+            pause(FAULT_SECONDS, "the end of the fault");
         } finally {
-            complete(List.of(cluster.begin("resume", 1)));
+            complete(List.of(repair.get()));
         }
     }
 

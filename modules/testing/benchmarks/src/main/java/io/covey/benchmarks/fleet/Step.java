@@ -15,6 +15,8 @@ enum Step {
     KILL,
     REJOIN,
     STALL,
+    /** Not a default step, because it needs root. */
+    PARTITION,
     ROLLING,
     ADD,
     DRAIN,

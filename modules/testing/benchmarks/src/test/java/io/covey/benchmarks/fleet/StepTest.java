@@ -8,14 +8,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class StepTest {
     @Test
-    void theDefaultIsEveryStepAndStepsMayRepeat() {
-        assertThat(Step.parse(new MillionOptions().steps).stream().distinct()).containsExactly(Step.values());
+    void theDefaultIsEveryStepThatNeedsNoRootAndStepsMayRepeat() {
+        assertThat(Step.parse(new MillionOptions().steps).stream().distinct())
+                .containsExactlyElementsOf(EnumSet.complementOf(EnumSet.of(Step.PARTITION)));
         assertThat(Step.parse("kill,backup,rejoin,kill,rejoin,add,restart,drain,rolling"))
                 .hasSize(9);
     }
