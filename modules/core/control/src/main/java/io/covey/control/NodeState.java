@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 
 /**
  * The routes, lease and membership that a node's control publishes to its shards. Written only by the control, except
- * for {@link #setStorageFull}, {@link #setConfigured} and {@link #setBridgeLoopDetector}.
+ * for {@link #setStorageFull}, {@link #setConfigured}, {@link #setCatchingUp} and {@link #setBridgeLoopDetector}.
  */
 public final class NodeState {
     /** Returned by {@link #bucketTerm} while the node must not modify buckets. */
@@ -29,6 +29,7 @@ public final class NodeState {
     private volatile boolean storageFull;
     private volatile Predicate<Message> bridgeLoopDetector = message -> false;
     private volatile boolean configured = true;
+    private volatile boolean catchingUp;
     private volatile Runnable eventInterestListener = () -> {};
     private volatile int membersNeeded;
     private volatile int membersExpected;
@@ -176,5 +177,14 @@ public final class NodeState {
 
     public void setConfigured(boolean now) {
         configured = now;
+    }
+
+    /** Returns whether the node is still receiving its replicas after a start. It may serve clients meanwhile. */
+    boolean isCatchingUp() {
+        return catchingUp;
+    }
+
+    public void setCatchingUp(boolean now) {
+        catchingUp = now;
     }
 }

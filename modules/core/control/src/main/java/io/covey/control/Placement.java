@@ -32,12 +32,21 @@ public final class Placement {
     }
 
     /**
+     * Returns whether this node starts a worker even if another node runs it. A node that is catching up does not: it is
+     * busy with its replicas, and could stall a worker that runs well where it is.
+     */
+    public static boolean takesOver(int rank, NodeState state) {
+        return rank == 0 && !state.isCatchingUp();
+    }
+
+    /**
      * Records a poll of a worker that this node does not run, and returns whether it should start it.
      *
      * @param vacant whether no node runs the worker
      */
-    public boolean shouldStart(String name, int rank, boolean vacant) {
-        boolean start = rank == 0 || vacant && vacantPolls.merge(name, 1, Integer::sum) > rank * pollsPerRank;
+    public boolean shouldStart(String name, int rank, boolean vacant, NodeState state) {
+        boolean start =
+                takesOver(rank, state) || vacant && vacantPolls.merge(name, 1, Integer::sum) > rank * pollsPerRank;
         if (start || !vacant) {
             vacantPolls.remove(name);
         }

@@ -228,7 +228,7 @@ public final class Bridges {
         for (BridgeSettings bridge : all) {
             if (!running.containsKey(bridge.name())) {
                 int rank = Placement.rank(bridge.name(), serving.state());
-                if (rank == 0) {
+                if (Placement.takesOver(rank, serving.state())) {
                     recordPoll(bridge, rank, serving, true);
                 } else {
                     startIfOffline(bridge, rank, serving);
@@ -257,7 +257,9 @@ public final class Bridges {
     }
 
     private synchronized void recordPoll(BridgeSettings bridge, int rank, Node serving, boolean now) {
-        if (node == serving && !running.containsKey(bridge.name()) && placement.shouldStart(bridge.name(), rank, now)) {
+        if (node == serving
+                && !running.containsKey(bridge.name())
+                && placement.shouldStart(bridge.name(), rank, now, serving.state())) {
             startBridge(bridge, serving);
         }
     }

@@ -197,7 +197,7 @@ final class Supervisor {
             SinkWorker worker = group.worker(id.index());
             if (worker != null) {
                 worker.reconcile(queue);
-            } else if (placement.shouldStart(queue.id(), rank(queue, group), !queue.open())) {
+            } else if (placement.shouldStart(queue.id(), rank(queue, group), !queue.open(), node.state())) {
                 group.start(id, queue);
             }
         }

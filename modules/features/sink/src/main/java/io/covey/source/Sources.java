@@ -100,7 +100,7 @@ public final class Sources {
         update();
     }
 
-    /** Starts the sources, because this incarnation serves clients. */
+    /** Starts the sources, because this incarnation is ready. */
     public synchronized void serve(Node incarnation) {
         if (node == null) {
             node = incarnation;

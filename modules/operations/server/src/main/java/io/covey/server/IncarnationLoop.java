@@ -77,10 +77,12 @@ final class IncarnationLoop implements Drain {
                     node.readinessProbe.probe(current);
                     node.administration.state().load();
                 }
+                node.health.replicasBehind(node.backend.replicasBehind());
+                current.state().setCatchingUp(!node.health.hasReplicas());
                 if (listeners == null && canServe(current) && acceptsClients()) {
                     listeners = serve(current, loops);
                 }
-                starting = !tryReportReady(listeners)
+                starting = !tryReportReady(current, listeners)
                         && (acceptsClients() || !isConfigured() && !node.running.isStopping());
             } else if (event == Event.DRAIN) {
                 drain(current, listeners);
@@ -110,11 +112,12 @@ final class IncarnationLoop implements Drain {
     }
 
     /** Reports readiness if the replicas are complete too, which a rolling restart must wait for. */
-    private boolean tryReportReady(@Nullable MqttListeners listeners) throws InterruptedException {
-        node.health.replicasBehind(node.backend.replicasBehind());
+    private boolean tryReportReady(Node current, @Nullable MqttListeners listeners) {
         if (listeners == null || !node.health.hasReplicas() || !acceptsClients()) {
             return false;
         }
+        // Not earlier, because a source that joins its consumer group takes partitions from the other nodes.
+        node.sources.sources().serve(current);
         node.health.markStarted();
         node.environment.ready(node.settings, listeners, node.management.address(), node.statistics.uptimeMillis());
         return true;
@@ -126,6 +129,7 @@ final class IncarnationLoop implements Drain {
         current.accountTo(node.load.account());
         current.setName(node.settings.nodeName());
         current.state().setConfigured(false);
+        current.state().setCatchingUp(true);
         current.authorizeWills(new WillAcl(Objects.requireNonNull(node.authenticatorChain)));
         current.validateWith(node.validations::newValidator);
         node.running.use(current, loops.loops());
@@ -149,7 +153,6 @@ final class IncarnationLoop implements Drain {
         node.bridges().serve(current);
         node.settings.plugins().serve(current, node.running.operatorLoop());
         node.sinks.serve();
-        node.sources.sources().serve(current);
         node.descriptors.measure();
         ConnectionAcceptor acceptor = node.environment.acceptor(current, loops.loops());
         // The caller of an embedded node gets an exception instead of a retry.

@@ -54,7 +54,7 @@ public final class DeferredQueues {
         } else if (!tenant.isEmpty()
                 && queue.messages() > 0
                 && !report.quotas().deleted().contains(tenant)
-                && placement.shouldStart(queue.id(), Placement.rank(queue.id(), state), !queue.open())) {
+                && placement.shouldStart(queue.id(), Placement.rank(queue.id(), state), !queue.open(), state)) {
             workers.put(tenant, new DeferredWorker(port, queue));
         }
     }

@@ -7,6 +7,8 @@ import io.covey.it.ClusterProcesses;
 import io.covey.it.NodeProcess;
 import io.covey.it.NumberedBacklog;
 import io.covey.it.Waiting;
+import io.covey.testkit.LoopbackPorts;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,12 +23,15 @@ class EarlyListenersTest {
     private static final int MEGABYTES = 8;
     private static final int JOINING = 2;
 
+    /** With this many, the joining node almost always ranks first for one. */
+    private static final int BRIDGES = 12;
+
     /** At this rate, copying one queue takes two minutes. */
     private static final List<String> SETTINGS = List.of("mqtt.memory-limit=8MB", "storage.copy-rate=65536");
 
     @Test
     void aJoiningNodeServesAndStopsGracefullyBeforeItIsReady() throws Exception {
-        try (ClusterProcesses cluster = ClusterProcesses.startFirst(JOINING, JOINING + 1, SETTINGS, List.of())) {
+        try (ClusterProcesses cluster = ClusterProcesses.startFirst(JOINING, JOINING + 1, withBridges(), List.of())) {
             NodeProcess first = cluster.node(0);
             NumberedBacklog[] queues = new NumberedBacklog[QUEUES];
             for (int i = 0; i < QUEUES; i++) {
@@ -41,6 +46,9 @@ class EarlyListenersTest {
 
             assertThat(joining.conditions().get("replicas").met()).isFalse();
             assertThat(joining.isReady()).isFalse();
+            assertThat(joining.conditions().get("bridges").detail().split("; "))
+                    .hasSize(BRIDGES)
+                    .allMatch(bridge -> bridge.endsWith("does not run on this node"));
             assertThat(first.get("/api/v1/nodes")).containsPattern("\"safeToStop\"\\s*:\\s*false");
             assertThat(joining.terminate()).as("exit status").isZero();
             assertThat(joining.log()).contains("leaving: disconnecting clients").doesNotContain("covey ready");
@@ -48,5 +56,16 @@ class EarlyListenersTest {
                 queues[i].consumeAll(first);
             }
         }
+    }
+
+    /** The bridges keep their sessions in this cluster although their remote broker is down. */
+    private static List<String> withBridges() {
+        List<String> settings = new ArrayList<>(SETTINGS);
+        int unusedPort = LoopbackPorts.free(1)[0];
+        for (int i = 0; i < BRIDGES; i++) {
+            settings.add("bridges.hub" + i + ".address=127.0.0.1:" + unusedPort);
+            settings.add("bridges.hub" + i + ".topics=site" + i + "/# out 1");
+        }
+        return settings;
     }
 }
