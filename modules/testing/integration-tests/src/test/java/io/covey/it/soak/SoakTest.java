@@ -9,10 +9,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A short run of {@code scripts/soak}. The steps are fixed, so that a slow machine tests no less than a fast one. */
+/**
+ * A short run of {@code scripts/soak}. The steps are fixed, so that a slow machine tests no less than a fast one. Each
+ * wait has its own deadline; the timeout only ends a run whose harness hangs.
+ */
 @NullMarked
 @Tag("search")
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
 class SoakTest {
     private static final String STEPS = "pgbouncer,malformed-readings,bad-neighbours,greedy-tenant,prepare,"
             + "kill-bridge,redeploy,revoke,acl,degrade,offline,restart,kill-all,restore,return,resubscribe";
