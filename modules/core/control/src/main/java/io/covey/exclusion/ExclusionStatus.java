@@ -1,6 +1,9 @@
 package io.covey.exclusion;
 
 import java.util.List;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,4 +15,11 @@ import org.jspecify.annotations.Nullable;
  */
 public record ExclusionStatus(@Nullable Exclusion own, List<Exclusion> excluded, List<Suspect> degraded) {
     public static final ExclusionStatus HEALTHY = new ExclusionStatus(null, List.of(), List.of());
+
+    /** Returns the members that are degraded, or excluded but not yet removed from the member list. */
+    public Stream<DegradedNode> unhealthyMembers(Predicate<UUID> isMember) {
+        return Stream.concat(
+                degraded.stream().map(Suspect::node),
+                excluded.stream().map(Exclusion::node).filter(node -> isMember.test(node.id())));
+    }
 }

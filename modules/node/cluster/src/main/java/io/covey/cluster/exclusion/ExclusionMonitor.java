@@ -15,7 +15,6 @@ import io.covey.exclusion.HealthProbe;
 import io.covey.exclusion.HealthProbe.Route;
 import io.covey.exclusion.MemberList;
 import io.covey.exclusion.ProbeCodec;
-import io.covey.exclusion.Suspect;
 import io.covey.exclusion.Vitals;
 import io.covey.grid.GridMember;
 import io.covey.protocol.ByteReader;
@@ -128,8 +127,7 @@ public final class ExclusionMonitor {
 
     /** Returns why this node should not stop while another is degraded, or the empty string. */
     public String stopBlocker() {
-        return status.degraded().stream()
-                .map(Suspect::node)
+        return status.unhealthyMembers(grid::isMember)
                 .filter(node -> !node.name().equals(settings.nodeName()))
                 .map(node -> "node " + node.name() + " is degraded")
                 .findFirst()
