@@ -26,8 +26,8 @@ x-broker: &broker
   depends_on:
     secrets:
       condition: service_completed_successfully
-  # On SIGTERM the node disconnects clients and hands over its sessions, which takes up to 30 s.
-  stop_grace_period: 40s
+  # On SIGTERM the node disconnects its clients gradually, and hands over its partitions. Equals COVEY_NODE_STOP_TIMEOUT.
+  stop_grace_period: 5m
 
 x-environment: &environment
   COVEY_AUTH__ALLOW_ANONYMOUS: ${COVEY_ANONYMOUS:-true}
@@ -35,6 +35,7 @@ x-environment: &environment
   COVEY_MANAGEMENT__USERS_FILE: /run/covey/passwords
   COVEY_MANAGEMENT__TRUST_LOCAL: "false"
   COVEY_CLUSTER__SECRET_FILE: /run/covey/cluster
+  COVEY_NODE_STOP_TIMEOUT: 5m
   COVEY_CLUSTER__ENABLED: "true"
   COVEY_CLUSTER__NAME: compose
   COVEY_CLUSTER__MEMBERS: broker1.cluster:5701,broker2.cluster:5701,broker3.cluster:5701

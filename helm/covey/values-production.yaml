@@ -1,6 +1,7 @@
 # A starting point for production. docs/guides/deploy/kubernetes.md lists the Secrets and the volume claim that it needs.
 replicaCount: 3
 podAntiAffinityPreset: hard
+# Without this, the pod that restarts last in a rollout is left without clients.
 rebalance: auto
 # Before Kubernetes 1.35, pods know their zone only with this. It needs a Helm that may list Nodes, so not Argo CD.
 # zone: {lookupNodes: true}

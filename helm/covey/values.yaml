@@ -396,5 +396,5 @@ drain:
   # How long a restarting pod waits for other nodes, unless they need it for a quorum. Without replicaWatch, also the
   # limit of a drain (16 s per GiB).
   deadlineSeconds: 90
-# The time until a terminating pod is killed, and so the limit of a scale-down. At least drain.deadlineSeconds plus 30.
+# The time until a terminating pod is killed, which limits a stop or scale-down. At least drain.deadlineSeconds plus 30.
 terminationGracePeriodSeconds: 3600

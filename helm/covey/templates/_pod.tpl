@@ -148,6 +148,7 @@ securityContext: {{ toJson .Values.securityContext }}
   "STORAGE_BACKUP_MAX_AGE" (and .Values.backup.enabled .Values.backup.maxAge)
   "CLUSTER_FORMAT_VERSION" (toString .Values.formatVersion | replace "auto" "")
   "CLUSTER_REBALANCE" (and (eq .Values.rebalance "auto") "auto")
+  "NODE_STOP_TIMEOUT" (and (not (hasKey .State.givenKeys "node.stop-timeout")) (min 86400 .Values.terminationGracePeriodSeconds))
   "CLUSTER__DRAIN_ON_STOP" (and .State.clustered .Values.drain.enabled .Values.drain.deadlineSeconds)
   "CLUSTER__SECRET_FILE" (and $secret "/etc/covey/cluster/secret")
   "CLUSTER__SECRET_REQUIRED" (and $secret (toString .State.secret.isRequired))

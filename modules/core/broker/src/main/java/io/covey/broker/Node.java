@@ -386,15 +386,14 @@ public final class Node {
 
     /**
      * Closes every connection with 0x8B or 0x9C and refuses new ones. Routes, lease and buckets are served until
-     * {@link #stop}. Call once, from any thread.
+     * {@link #stop}. A further call with a faster pace overtakes the first. Thread-safe.
      *
-     * @param spreadMillis the period over which many connections are closed
-     * @param slowStartMillis the period over which the rate rises to its maximum, where {@code spreadMillis} allows it
-     * @param done runs once, on one of the node's event loops, when the buckets know of all closes or on timeout
+     * @param progressed runs on any event loop after each step, and whenever the buckets have recorded more closes
+     * @param done runs once, on one of the node's event loops, when the buckets know of all closes or have stalled
      */
-    public void disconnect(int spreadMillis, int slowStartMillis, Runnable done) {
+    public void disconnect(DisconnectPace pace, Runnable progressed, Runnable done) {
         Runnable disconnected = afterAllShards(done);
-        eachShard(shard -> shard.shutdown.disconnect(spreadMillis, slowStartMillis, disconnected));
+        eachShard(shard -> shard.shutdown.disconnect(pace, progressed, disconnected));
     }
 
     /**

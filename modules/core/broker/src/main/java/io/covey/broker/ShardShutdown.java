@@ -17,17 +17,10 @@ final class ShardShutdown {
     private static final long STOP_MILLIS_MAX = 10_000;
 
     private static final int STOP_POLL_MICROS = 5_000;
-    /** How long the shard waits for close reports before their buckets may migrate to other nodes. */
+    /** How long the shard waits for the next close report before the buckets may migrate to other nodes. */
     private static final long REPORTED_MILLIS_MAX = 5_000;
 
     private static final int DISCONNECT_STEP_MICROS = 10_000;
-    /**
-     * After the slow start, at least this many disconnects are in progress, so that a few clients are not spread over
-     * the whole period. The rate adapts to the other nodes: if they are busy with reconnecting clients, the close
-     * reports slow down.
-     */
-    private static final int DISCONNECTS_PER_STEP = 10;
-
     private final EventLoop loop;
     private final ShardStatus status;
     private final ConnectionRegistry<?> registry;
@@ -37,20 +30,12 @@ final class ShardShutdown {
     private final Runnable release;
     private boolean abandoning;
 
-    private record Pace(long begunMillis, int spreadMillis, int slowStartMillis) {
-        /** Returns how many connections must be closed by now. */
-        int due(int connections, long nowMillis) {
-            return (int) (connections * Math.min(spreadMillis, nowMillis - begunMillis) / spreadMillis);
-        }
-
-        /** Returns how many disconnects may be in progress ahead of {@link #due}. */
-        int window(long nowMillis) {
-            long elapsed = nowMillis - begunMillis;
-            return elapsed >= slowStartMillis
-                    ? DISCONNECTS_PER_STEP
-                    : (int) (1 + DISCONNECTS_PER_STEP * elapsed / slowStartMillis);
-        }
-    }
+    private record Disconnect(
+            List<? extends SessionHandle> leaving,
+            long begunMillis,
+            DisconnectPace pace,
+            Runnable progressed,
+            Runnable done) {}
 
     /** @param release cancels the shard's other pending requests and its timers */
     ShardShutdown(
@@ -81,34 +66,37 @@ final class ShardShutdown {
      * Closes every connection and waits, with a timeout, until the buckets know. Connections are closed gradually, so
      * that the other nodes do not get a reconnect storm. New clients are refused; bucket commands continue.
      */
-    void disconnect(int spreadMillis, int slowStartMillis, Runnable done) {
+    void disconnect(DisconnectPace pace, Runnable progressed, Runnable done) {
         status.markStopping();
-        Pace pace = new Pace(loop.monotonicMillis(), Math.max(1, spreadMillis), slowStartMillis);
-        disconnect(registry.all(), 0, pace, done);
+        closeDue(new Disconnect(registry.all(), loop.monotonicMillis(), pace, progressed, done), 0);
     }
 
-    private void disconnect(List<? extends SessionHandle> leaving, int from, Pace pace, Runnable done) {
-        long now = loop.monotonicMillis();
-        // The first step is a full one, so that a shard with a few clients is done immediately.
-        int window = from == 0 ? DISCONNECTS_PER_STEP : pace.window(now);
-        int more = Math.max(0, window - registry.ending());
+    private void closeDue(Disconnect run, int from) {
+        long elapsed = loop.monotonicMillis() - run.begunMillis;
+        int more = Math.max(0, run.pace.window(from, elapsed) - registry.ending());
         // A shard that falls behind must not catch up in one turn, which could cost the node its lease.
-        int due = Math.min(pace.due(leaving.size(), now), from + loop.sliceItems());
-        int to = Math.min(leaving.size(), Math.max(due, from + more));
-        leaving.subList(from, to).forEach(this::shutDownUnlessOver);
-        if (to < leaving.size() && !status.isOver()) {
-            loop.schedule(DISCONNECT_STEP_MICROS, () -> disconnect(leaving, to, pace, done));
+        int due = Math.min(run.pace.due(run.leaving.size(), elapsed), from + loop.sliceItems());
+        int to = Math.min(run.leaving.size(), Math.max(due, from + more));
+        run.leaving.subList(from, to).forEach(this::shutDownUnlessOver);
+        run.progressed.run();
+        if (to < run.leaving.size() && !status.isOver()) {
+            loop.schedule(DISCONNECT_STEP_MICROS, () -> closeDue(run, to));
         } else {
-            awaitReported(loop.monotonicMillis() + REPORTED_MILLIS_MAX, done);
+            awaitReported(run, registry.ending(), loop.monotonicMillis());
         }
     }
 
-    private void awaitReported(long untilMillis, Runnable done) {
+    private void awaitReported(Disconnect run, int fewestPending, long progressedMillis) {
+        int pending = Math.min(fewestPending, registry.ending());
+        long sinceMillis = pending < fewestPending ? loop.monotonicMillis() : progressedMillis;
+        if (pending < fewestPending) {
+            run.progressed.run();
+        }
         boolean reported = registry.ending() == 0 && channels.isIdle();
-        if (status.isOver() || reported || loop.monotonicMillis() >= untilMillis) {
-            done.run();
+        if (status.isOver() || reported || loop.monotonicMillis() - sinceMillis >= REPORTED_MILLIS_MAX) {
+            run.done.run();
         } else {
-            loop.schedule(STOP_POLL_MICROS, () -> awaitReported(untilMillis, done));
+            loop.schedule(STOP_POLL_MICROS, () -> awaitReported(run, pending, sinceMillis));
         }
     }
 

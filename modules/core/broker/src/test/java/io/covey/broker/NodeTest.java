@@ -81,7 +81,7 @@ class NodeTest {
         boolean[] gone = {false};
         cluster.time.lateMicros = 15_000;
 
-        node.node.disconnect(500, 500, () -> gone[0] = true);
+        node.node.disconnect(DisconnectPace.within(500, 500), () -> {}, () -> gone[0] = true);
         pass(250);
         assertThat(crowd).filteredOn(client -> client.closed).hasSizeBetween(400, 600);
         pass(300);
@@ -98,7 +98,7 @@ class NodeTest {
         pass(100);
         cluster.buckets.script = submission -> TestBuckets.Fault.ANSWER_HELD;
 
-        node.node.disconnect(10_000, 0, () -> {});
+        node.node.disconnect(DisconnectPace.within(10_000, 0), () -> {}, () -> {});
         pass(1_000);
         assertThat(crowd).filteredOn(client -> client.closed).hasSize(10);
 
@@ -113,7 +113,7 @@ class NodeTest {
         List<TestClient> clients = connectIdleClients(3_000, 0);
         pass(100);
 
-        node.node.disconnect(60_000, 5_000, () -> {});
+        node.node.disconnect(DisconnectPace.within(60_000, 5_000), () -> {}, () -> {});
         pass(1_000);
         assertThat(clients).filteredOn(client -> client.closed).hasSizeBetween(100, 400);
 
@@ -126,10 +126,57 @@ class NodeTest {
         List<TestClient> clients = connectIdleClients(10, 0);
         pass(100);
 
-        node.node.disconnect(60_000, 5_000, () -> {});
+        node.node.disconnect(DisconnectPace.within(60_000, 5_000), () -> {}, () -> {});
         pass(5);
 
         assertThat(clients).allMatch(client -> client.closed);
+    }
+
+    @Test
+    void anEvenPaceDoesNotRunAheadAlthoughTheBucketsKeepUp() {
+        List<TestClient> clients = connectIdleClients(400, 60);
+        pass(100);
+
+        node.node.disconnect(DisconnectPace.evenlyOver(20_000), () -> {}, () -> {});
+
+        for (int second = 1; second <= 20; second++) {
+            pass(1_000);
+            assertThat(clients).filteredOn(client -> client.closed).hasSizeBetween(20 * second - 2, 20 * second);
+        }
+    }
+
+    @Test
+    void aFasterPaceOvertakesTheFirst() {
+        List<TestClient> clients = connectIdleClients(400, 60);
+        boolean[] gone = {false};
+        node.node.disconnect(DisconnectPace.evenlyOver(20_000), () -> {}, () -> {});
+        pass(1_000);
+
+        node.node.disconnect(DisconnectPace.within(500, 0), () -> {}, () -> gone[0] = true);
+        pass(1_000);
+
+        assertThat(clients).allMatch(client -> client.closed);
+        assertThat(gone[0]).isTrue();
+    }
+
+    @Test
+    void closeReportsAreAwaitedWhileTheyMakeProgress() {
+        connectIdleClients(100, 60);
+        pass(100);
+        cluster.buckets.script = submission -> TestBuckets.Fault.ANSWER_HELD;
+        int[] progress = {0};
+        boolean[] gone = {false};
+        node.node.disconnect(DisconnectPace.evenlyOver(1_000), () -> progress[0]++, () -> gone[0] = true);
+        pass(4_000);
+        int stalled = progress[0];
+
+        cluster.buckets.release(); // confirms the first batch of each lane
+        pass(4_000);
+        assertThat(progress[0]).isGreaterThan(stalled);
+        assertThat(gone[0]).isFalse();
+
+        pass(1_500);
+        assertThat(gone[0]).as("after 5 s without progress").isTrue();
     }
 
     private List<TestClient> connectIdleClients(int count, int expirySeconds) {

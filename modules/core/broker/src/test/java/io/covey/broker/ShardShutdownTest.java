@@ -37,7 +37,7 @@ class ShardShutdownTest {
 
     @Test
     void whenAGradualDisconnectFallsBehind() {
-        node.node.disconnect(1, 0, this::done);
+        node.node.disconnect(DisconnectPace.within(1, 0), () -> {}, this::done);
 
         assertClosedInSlices(ReasonCode.SERVER_SHUTTING_DOWN);
     }

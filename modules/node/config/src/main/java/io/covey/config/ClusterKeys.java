@@ -141,6 +141,11 @@ public final class ClusterKeys {
                     + " the node stops without draining and is expected to return")
             .duration(Unit.SECONDS, 0, 0, 86_400);
 
+    public static final Key<Integer> DISCONNECT_RATE = KEYS.define("cluster.disconnect-rate")
+            .describe("number of clients that a stopping or draining node disconnects per second; more if they would"
+                    + " take under 5 s, or if node.stop-timeout or the deadline of the drain is too short")
+            .integer(500, 1, 100_000);
+
     public static final Key<String> STATEFUL_SET = KEYS.define("cluster.stateful-set")
             .describe(
                     "name of the Kubernetes StatefulSet whose replica count is the wanted cluster size. Only a pod that is"

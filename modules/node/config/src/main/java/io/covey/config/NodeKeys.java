@@ -1,5 +1,6 @@
 package io.covey.config;
 
+import java.time.Duration;
 import java.util.List;
 
 /** The configuration keys for the node itself and its log. */
@@ -27,6 +28,12 @@ public final class NodeKeys {
             .describe("run a restored copy that cannot affect the original: sinks are paused, and sources, bridges and"
                     + " online backups are disabled; must be equal on all nodes")
             .bool(false);
+
+    public static final Key<Duration> STOP_TIMEOUT = KEYS.define("node.stop-timeout")
+            .describe("grace period between SIGTERM and SIGKILL, within which a node disconnects its clients and hands"
+                    + " over its partitions; under systemd, the node extends the unit's timeout, and the default is"
+                    + " 15 minutes")
+            .duration(Unit.SECONDS, 30, 30, 86_400);
 
     public static final Key<String> LOG_LEVEL = KEYS.define("log.level")
             .describe("minimum severity of log messages")

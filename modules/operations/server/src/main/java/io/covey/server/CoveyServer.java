@@ -46,10 +46,6 @@ import org.slf4j.LoggerFactory;
 final class CoveyServer {
     private static final Logger LOG = LoggerFactory.getLogger(CoveyServer.class);
 
-    /** The time allowed for shutdown after SIGTERM. Kubernetes and systemd kill the process after 30 s or more. */
-    private static final Duration STOP_TIME = Duration.ofSeconds(22);
-
-    private static final int STOP_GRACE_SECONDS = 4;
     private static final long REPEATED_LOG_MILLIS = 5_000;
 
     private final NodeParts node;
@@ -96,6 +92,9 @@ final class CoveyServer {
         } catch (RuntimeException | Error failure) {
             failed = node.health.hasListened() || !node.running.isStopping();
             if (failed) {
+                if (node.running.isStopping()) { // the process may halt before the caller has reported it
+                    LOG.error("shutdown failed", failure);
+                }
                 throw failure;
             }
             LOG.info("shutdown requested during startup; cause={}", failure.toString());
@@ -181,7 +180,7 @@ final class CoveyServer {
     }
 
     private void close() {
-        node.gracefulLeave.shortenDeadline(STOP_TIME); // the node may exit without SIGTERM
+        node.gracefulLeave.beginStop(); // the node may exit without SIGTERM
         // Until its port closes, the management API still queries event loops and members that are stopping.
         node.managementVertx.exceptionHandler(late -> LOG.debug("a management request failed during shutdown", late));
         node.work.close();
@@ -293,10 +292,15 @@ final class CoveyServer {
         return failed;
     }
 
+    /** Starts the grace period of a termination signal. A second call shortens it to the minimum. */
+    void signal(Duration grace) {
+        node.gracefulLeave.signal(grace);
+    }
+
     /** Requests a shutdown without waiting for it. */
     void requestStop() {
         node.running.markStopping();
-        node.gracefulLeave.shortenDeadline(STOP_TIME);
+        node.gracefulLeave.beginStop();
         incarnations.requestStop();
         Thread main = runner;
         if (!node.health.hasListened() && main != null) {
@@ -307,15 +311,11 @@ final class CoveyServer {
     /** Requests a shutdown and waits for it. Returns false on timeout. */
     boolean stop() {
         requestStop();
-        boolean inTime = false;
         try {
-            inTime = ended.await(STOP_TIME.toSeconds() + STOP_GRACE_SECONDS, TimeUnit.SECONDS);
+            return node.gracefulLeave.awaitStop(ended);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+            return false;
         }
-        if (!inTime) {
-            LOG.warn("shutdown timed out; timeoutSeconds={}", STOP_TIME.toSeconds() + STOP_GRACE_SECONDS);
-        }
-        return inTime;
     }
 }

@@ -255,6 +255,12 @@ final class IncarnationLoop implements Drain {
         node.readinessProbe.probe(null);
         node.bridges().suspend();
         node.sources.suspend();
+        boolean leaves = event == Event.STOP && !node.gracefulLeave.isDrained();
+        if (leaves) {
+            node.environment.logProgress("stopping; node=" + node.settings.nodeName());
+            node.gracefulLeave.disconnectClients(incarnation, listeners);
+        }
+        // Not earlier, because the disconnects can take minutes.
         node.sinks.suspend();
         node.settings.plugins().suspend();
         if (event == Event.RESTART) {
@@ -266,9 +272,7 @@ final class IncarnationLoop implements Drain {
                 LOG.warn("timed out disconnecting clients; closing the listeners anyway");
             }
         }
-        if (event == Event.STOP && !node.gracefulLeave.isDrained()) {
-            node.environment.logProgress("stopping; node=" + node.settings.nodeName());
-            node.gracefulLeave.disconnectClients(incarnation, listeners);
+        if (leaves) {
             node.gracefulLeave.checkpoint();
             if (incarnation.state().serving()) {
                 String problem = node.gracefulLeave.migrateDataForRestart();
@@ -281,7 +285,15 @@ final class IncarnationLoop implements Drain {
         if (listeners != null) {
             node.management.setListeners(null);
             try {
-                await(listeners.close(event == Event.STOP ? CLOSE_TIMEOUT : Duration.ZERO));
+                // In a stop the listeners are closing already, with a timeout that may be beyond the deadline.
+                await(
+                        event == Event.STOP
+                                ? listeners
+                                        .close(CLOSE_TIMEOUT)
+                                        .timeout(
+                                                Math.max(CLOSE_TIMEOUT.toMillis(), node.gracefulLeave.millisLeft()),
+                                                TimeUnit.MILLISECONDS)
+                                : listeners.close(Duration.ZERO));
             } catch (IllegalStateException e) {
                 LOG.warn("the listeners did not close cleanly; reason={}", e.getMessage());
             }

@@ -3,6 +3,7 @@ package io.covey.server;
 import io.covey.auth.AuthenticatorChain;
 import io.covey.auth.provider.VerifiedPasswordCache;
 import io.covey.broker.Node;
+import io.covey.config.ClusterKeys;
 import io.covey.config.NodeKeys;
 import io.covey.control.WallClock;
 import io.covey.local.BucketMemoryTracker;
@@ -130,7 +131,11 @@ final class NodeParts {
                 sources.sources(),
                 validations,
                 backend);
-        this.gracefulLeave = new GracefulLeave(backend, gate::connections, environment::logProgress);
+        this.gracefulLeave = new GracefulLeave(
+                backend,
+                gate::connections,
+                settings.configuration().get(ClusterKeys.DISCONNECT_RATE),
+                environment::logProgress);
         this.health = new NodeHealth(running, backend, gracefulLeave, readinessProbe, administration.state());
         this.statistics = new NodeStatistics(settings, metrics, load, gate, running, backend);
         this.work = new WorkMonitor(backend, running, settings.storage(), limits::excludesDegraded);

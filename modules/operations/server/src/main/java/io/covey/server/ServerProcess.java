@@ -28,6 +28,7 @@ import io.covey.wire.MqttListeners;
 import io.covey.wire.channel.ConnectionAcceptor;
 import io.covey.wire.settings.ListenerSettings;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -178,12 +179,15 @@ public final class ServerProcess {
 
     /**
      * Starts a graceful shutdown, after a drain if {@code cluster.drain-on-stop} is set. A second call aborts the
-     * drain.
+     * drain, and leaves the stop at most 30 s.
      */
     public void stopBecause(String cause) {
         LOG.info("received {}, shutting down", cause);
         int drainSeconds = settings.configuration().seconds(ClusterKeys.DRAIN_ON_STOP);
-        if (!stopRequested.getAndSet(true) && drainSeconds > 0) {
+        Duration grace = systemd.gracePeriod(settings.configuration());
+        server.signal(grace);
+        if (!stopRequested.getAndSet(true)) {
+            systemd.extendStopTimeout(drainSeconds, grace);
             try {
                 prepareShutdown(drainSeconds);
             } catch (InterruptedException sooner) {
@@ -194,21 +198,25 @@ public final class ServerProcess {
     }
 
     private void prepareShutdown(int drainSeconds) throws InterruptedException {
+        if (drainSeconds == 0) {
+            return;
+        }
         ScaleWatch watch = scaleWatch;
         boolean isPrepared =
                 watch != null && watch.prepareShutdown(server.drain(), server.health()::isLeased, drainSeconds);
         if (!isPrepared && server.health().isLeased()) {
-            systemd.extendStopTimeout(drainSeconds);
             new ShutdownDrain(server.drain()).run(drainSeconds);
         }
     }
 
-    /** Stops the node and exits with status 0, or 1 on timeout. Runs in the JVM's shutdown hook. */
+    /** Stops the node and exits with status 0, or 1 on timeout or failure. Runs in the JVM's shutdown hook. */
     public void shutDown() {
         boolean inTime = server.stop();
         if (!server.hasFailed()) {
             // After a signal the JVM would exit with 128 plus the signal number, but a graceful stop should return 0.
             Runtime.getRuntime().halt(inTime || !server.health().hasListened() ? 0 : UNCLEAN_EXIT);
+        } else if (stopRequested.get()) {
+            Runtime.getRuntime().halt(UNCLEAN_EXIT); // the exit in progress has status 0
         }
     }
 

@@ -31,7 +31,9 @@ final class ShutdownDrain {
         boolean waits = false;
         while (left >= SECONDS_MIN) {
             Drain.Progress progress = drain.drain((int) left);
-            while (progress.state().equals("draining") && System.nanoTime() - limit < 0) {
+            // A drain with many clients postpones its own deadline.
+            while (progress.state().equals("draining")
+                    && (System.nanoTime() - limit < 0 || progress.secondsLeft() > 0)) {
                 TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
                 progress = drain.drainProgress();
             }

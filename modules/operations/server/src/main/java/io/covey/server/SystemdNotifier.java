@@ -1,6 +1,9 @@
 package io.covey.server;
 
+import io.covey.config.Configuration;
+import io.covey.config.NodeKeys;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +20,8 @@ final class SystemdNotifier {
 
     /** The maximum duration of the shutdown that follows a drain. */
     private static final int STOP_SECONDS = 40;
+
+    private static final Duration DEFAULT_GRACE = Duration.ofMinutes(15);
 
     private final boolean enabled;
     private final String program;
@@ -38,10 +43,17 @@ final class SystemdNotifier {
         send("--ready", "--status=" + status);
     }
 
-    /** Extends systemd's stop timeout by the drain timeout, which the unit file does not know. */
-    void extendStopTimeout(int secondsMax) {
-        long micros = TimeUnit.SECONDS.toMicros((long) secondsMax + STOP_SECONDS);
-        send("--status=draining before shutdown", "EXTEND_TIMEOUT_USEC=" + micros);
+    /** Returns the grace period. Under systemd it is long by default, because the node can extend the unit's timeout. */
+    Duration gracePeriod(Configuration configuration) {
+        return enabled && !configuration.isSet(NodeKeys.STOP_TIMEOUT)
+                ? DEFAULT_GRACE
+                : configuration.get(NodeKeys.STOP_TIMEOUT);
+    }
+
+    /** Extends systemd's stop timeout to cover the drain timeout and the grace period, which the unit file does not know. */
+    void extendStopTimeout(int drainSeconds, Duration grace) {
+        long seconds = Math.max((long) drainSeconds + STOP_SECONDS, grace.toSeconds());
+        send("--status=stopping", "EXTEND_TIMEOUT_USEC=" + TimeUnit.SECONDS.toMicros(seconds));
     }
 
     private void send(String... words) {

@@ -137,6 +137,11 @@ class NodeConfigurationTest {
     }
 
     @Test
+    void aRolloutWithTheProductionValuesUsesTheGracePeriodAndRebalances() throws IOException, InterruptedException {
+        assertThat(checked("production")).contains("node.stop-timeout = 3600  #", "cluster.rebalance = auto  #");
+    }
+
+    @Test
     void coveyKnowsTheVariablesOfTheStartScript() throws IOException, InterruptedException {
         Manifests manifests = Chart.render("{replicaCount: 5, formatVersion: 8}");
         String exported = new PodShell(directory.resolve("pod")).start(manifests, Map.of("MACHINE_NAME", "m1"));

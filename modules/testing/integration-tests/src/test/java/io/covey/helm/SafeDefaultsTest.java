@@ -38,6 +38,18 @@ class SafeDefaultsTest {
     }
 
     @Test
+    void nodesKnowTheirGracePeriodUnlessTheConfigurationHasOne() {
+        String name = "COVEY_NODE_STOP_TIMEOUT";
+        assertThat(Chart.render("terminationGracePeriodSeconds: 600").variable(name))
+                .isEqualTo("600");
+        assertThat(Chart.render("terminationGracePeriodSeconds: 2000000").variable(name))
+                .isEqualTo("86400");
+        assertThat(Manifests.maps(Manifests.at(
+                        Chart.render("config: {node: {stop-timeout: 30s}}").container(), "env")))
+                .noneMatch(variable -> variable.containsValue(name));
+    }
+
+    @Test
     void dataOutlivesPods() {
         assertThat(Manifests.at(manifests.statefulSet(), "spec.volumeClaimTemplates.0.metadata.name"))
                 .isEqualTo("data");

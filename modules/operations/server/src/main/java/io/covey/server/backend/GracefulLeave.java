@@ -21,32 +21,15 @@ import org.slf4j.LoggerFactory;
  * ones, and migrates its buckets to other nodes while still serving those buckets. Once the other nodes have confirmed
  * all replicas, nothing depends on this node.
  *
- * <p>Each step gets a share of the remaining time. After SIGTERM, the next step runs even if one times out. A drain
- * fails if the buckets cannot be migrated.
+ * <p>Each step gets a share of the remaining time, and its progress renews the {@link LeaveDeadline}. After SIGTERM,
+ * the next step runs even if one times out. A drain fails if the buckets cannot be migrated.
  *
- * <p>The steps run on the server thread. Any thread may call {@link #progress} and {@link #shortenDeadline}.
+ * <p>The steps run on the server thread. Any thread may call {@link #progress}, {@link #signal} and
+ * {@link #beginStop}.
  */
 public final class GracefulLeave {
-    /** The longest period over which a drain spreads the client disconnects. */
-    private static final long SPREAD_MILLIS_MAX = 30_000;
-
-    /**
-     * The longest period over which a cluster node spreads the client disconnects after SIGTERM. Docker kills the
-     * process after 10 s by default, and the node needs the rest to persist and migrate data.
-     */
-    private static final long SHUTDOWN_SPREAD_MILLIS_MAX = 5_000;
-
-    /** A standalone node has no other nodes to protect from a reconnect storm. */
-    private static final long STANDALONE_SPREAD_MILLIS_MAX = 2_000;
-
-    /**
-     * The period over which the rate of disconnects rises. In a rolling restart, the clients reconnect to a node that
-     * has just started, which accepts connections slowly until the JIT compiler has compiled that code.
-     */
-    private static final int SLOW_START_MILLIS = 5_000;
-
-    /** Disconnecting clients may take a quarter of the remaining time. */
-    private static final int SPREAD_SHARE = 4;
+    /** The snapshots may take a quarter of the remaining time. */
+    private static final int CHECKPOINT_SHARE = 4;
 
     /** The time reserved for the steps that follow the migration. */
     private static final long RESERVE_MILLIS = 6_000;
@@ -56,7 +39,7 @@ public final class GracefulLeave {
 
     private static final long POLL_MILLIS = 100;
 
-    /** The interval at which a migrating node checks that a target node remains. */
+    /** The interval at which a stopping node checks that a target node remains. */
     private static final long TARGET_POLL_MILLIS = 1_000;
 
     private static final String NO_TARGET = "no other node is available to take over the data";
@@ -72,16 +55,23 @@ public final class GracefulLeave {
 
     private final Backend backend;
     private final IntSupplier connections;
+    private final int rate;
     private final Consumer<String> log;
+    private final LeaveDeadline deadline = new LeaveDeadline(GracefulLeave::nowMillis);
     private volatile State state = State.SERVING;
     private volatile String detail = "";
-    private volatile long deadlineNanos;
     private volatile boolean disconnected;
     private volatile int missing;
+    private volatile long extraMillis;
+    private volatile long progressedMillis;
     private String reported = "";
 
-    /** @param log receives a progress message for each step */
-    public GracefulLeave(Backend backend, IntSupplier connections, Consumer<String> log) {
+    /**
+     * @param rate the disconnects per second
+     * @param log receives a progress message for each step
+     */
+    public GracefulLeave(Backend backend, IntSupplier connections, int rate, Consumer<String> log) {
+        this.rate = rate;
         this.backend = backend;
         this.connections = connections;
         this.log = log;
@@ -106,22 +96,39 @@ public final class GracefulLeave {
         if (state != State.SERVING && state != State.FAILED) {
             return false;
         }
-        deadlineNanos = System.nanoTime() + time.toNanos();
+        deadline.beginDrain(time.toMillis());
         detail = "starting";
         state = State.DRAINING;
         return true;
     }
 
-    /** Shortens the deadline, so that all remaining steps together take at most the given time. */
-    public void shortenDeadline(Duration time) {
-        long sooner = System.nanoTime() + time.toNanos();
-        if (state == State.SERVING || sooner - deadlineNanos < 0) {
-            deadlineNanos = sooner;
+    /** Starts the grace period, after which the process is killed. A second call shortens it to the minimum. */
+    public void signal(Duration grace) {
+        deadline.signal(grace.toMillis());
+    }
+
+    /** Sets the deadline for all remaining steps of a stop. Idempotent. */
+    public void beginStop() {
+        deadline.beginStop();
+    }
+
+    /** Waits for the end of a stop. Returns false if that is overdue. */
+    public boolean awaitStop(CountDownLatch ended) throws InterruptedException {
+        while (!ended.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+            if (deadline.isOverdue()) {
+                LOG.warn("shutdown timed out; lastStep={}; if the node was busy, raise node.stop-timeout", detail);
+                return false;
+            }
         }
+        return true;
     }
 
     public long millisLeft() {
-        return Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime()));
+        return deadline.millisLeft();
+    }
+
+    private static long nowMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 
     public Drain.Progress progress() {
@@ -170,7 +177,7 @@ public final class GracefulLeave {
     }
 
     private static boolean serves(Node node) {
-        return node.state().holdsLease(TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+        return node.state().holdsLease(nowMillis());
     }
 
     private int missing() {
@@ -210,23 +217,63 @@ public final class GracefulLeave {
         }
         disconnected = true;
         PartitionDrain partitionDrain = backend.partitionDrain();
-        if (state == State.SERVING && partitionDrain != null) {
+        if (state != State.DRAINING && partitionDrain != null) {
             partitionDrain.announce(); // so that nodes stopping together do not migrate data to each other
         }
-        boolean standalone = partitionDrain == null;
-        long shutdownMax = standalone ? STANDALONE_SPREAD_MILLIS_MAX : SHUTDOWN_SPREAD_MILLIS_MAX;
-        long spreadMax = state == State.DRAINING ? SPREAD_MILLIS_MAX : shutdownMax;
-        long spread = Math.min(spreadMax, millisLeft() / SPREAD_SHARE);
-        beginStep("disconnecting clients over at most " + spread + " ms");
+        DisconnectPlan plan = plan(partitionDrain == null);
         if (listeners != null) {
             // Refuses new clients immediately. Connected clients stay until they are disconnected below.
-            var unused = listeners.close(Duration.ofMillis(spread + RESERVE_MILLIS));
+            var unused = listeners.close(Duration.ofMillis(plan.timeoutMillis()));
         }
-        CountDownLatch gone = new CountDownLatch(1);
-        node.disconnect((int) spread, standalone ? 0 : SLOW_START_MILLIS, gone::countDown);
-        if (!gone.await(spread + RESERVE_MILLIS, TimeUnit.MILLISECONDS)) {
+        if (!disconnect(node, plan)) {
             LOG.warn("timed out persisting client disconnects; migrating partitions anyway");
         }
+    }
+
+    private DisconnectPlan plan(boolean alone) {
+        return DisconnectPlan.of(connections.getAsInt(), rate, alone, deadline);
+    }
+
+    /** Follows a plan, and replaces it if its time or the other nodes are gone. Returns false on timeout. */
+    private boolean disconnect(Node node, DisconnectPlan plan) throws InterruptedException {
+        long begun = nowMillis();
+        long limit = deadline.limit();
+        int clients = connections.getAsInt();
+        beginStep("disconnecting clients over at most " + plan.spreadMillis() + " ms; clients=" + clients);
+        if (plan.isEven() && plan.spreadMillis() < clients * 900L / rate) {
+            LOG.warn(
+                    "exceeding cluster.disconnect-rate to leave in time; rate={}; raise {}",
+                    clients * 1_000L / Math.max(1, plan.spreadMillis()),
+                    state == State.DRAINING ? "the deadline of the drain" : "node.stop-timeout and the grace period");
+        }
+        extraMillis = plan.extraMillis();
+        progressed();
+        CountDownLatch gone = new CountDownLatch(1);
+        node.disconnect(plan.pace(), this::progressed, gone::countDown);
+        while (!gone.await(TARGET_POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+            if (nowMillis() - begun >= plan.timeoutMillis()
+                    || nowMillis() - progressedMillis >= DisconnectPlan.STALL_MILLIS) {
+                return false;
+            }
+            if (plan.isEven() && isLastNode()) {
+                return disconnect(node, plan(true));
+            }
+            if (deadline.limit() < limit && begun + plan.timeoutMillis() > deadline.limit() - RESERVE_MILLIS) {
+                return disconnect(node, plan(backend.partitionDrain() == null));
+            }
+        }
+        return true;
+    }
+
+    /** Returns whether all other nodes are stopping too. A drain is not started in that case. */
+    private boolean isLastNode() {
+        PartitionDrain partitionDrain = backend.partitionDrain();
+        return state != State.DRAINING && partitionDrain != null && partitionDrain.remainingNodes() == 0;
+    }
+
+    private void progressed() {
+        progressedMillis = nowMillis();
+        deadline.renew(extraMillis);
     }
 
     /**
@@ -255,7 +302,7 @@ public final class GracefulLeave {
     /** Writes snapshots of the buckets whose log would take long to replay. Call it before they migrate. */
     public void checkpoint() throws InterruptedException {
         DiskJournal journal = backend.journal();
-        long millis = Math.min(CHECKPOINT_MILLIS_MAX, millisLeft() / SPREAD_SHARE);
+        long millis = Math.min(CHECKPOINT_MILLIS_MAX, millisLeft() / CHECKPOINT_SHARE);
         if (journal != null && !journal.checkpoint(millis)) {
             LOG.info(
                     "not all snapshots were written, so the next start replays more of the log; timeoutMillis={}",
@@ -292,8 +339,14 @@ public final class GracefulLeave {
 
     /** Waits for the migration. Returns the reason for a failure, or the empty string on success. */
     private String awaitMoved(PartitionDrain partitionDrain) throws InterruptedException {
-        long checkedMillis = millisLeft();
+        long checkedMillis = nowMillis();
+        int fewest = Integer.MAX_VALUE;
         while (!partitionDrain.isWithoutData()) {
+            int partitions = partitionDrain.partitionsHere();
+            if (partitions < fewest) {
+                fewest = partitions;
+                progressed();
+            }
             if (!partitionDrain.failure().isEmpty()) {
                 return partitionDrain.failure();
             }
@@ -301,11 +354,11 @@ public final class GracefulLeave {
                 return partitionDrain.partitionsHere() + " partitions were not migrated in time";
             }
             // A drain can wait for a target node to appear, but a shutdown cannot.
-            if (state == State.SERVING && checkedMillis - millisLeft() > TARGET_POLL_MILLIS) {
+            if (state != State.DRAINING && nowMillis() - checkedMillis > TARGET_POLL_MILLIS) {
                 if (partitionDrain.remainingNodes() == 0) {
                     return NO_TARGET;
                 }
-                checkedMillis = millisLeft();
+                checkedMillis = nowMillis();
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }

@@ -2,6 +2,7 @@
 export default {
   'node.name': '此节点在日志和指标中的名称；为空：cluster.host:cluster.port',
   'node.event-loops': '服务客户端的事件循环数；0：CPU 核数的一半，在集群中最多为 4 或核数的四分之一（取较大者）',
+  'node.stop-timeout': 'SIGTERM 与 SIGKILL 之间的宽限期，节点在此期间断开客户端并移交分区；在 systemd 下节点会延长单元的超时，默认为 15 分钟',
   'node.drill': '以恢复演练方式运行副本，不影响原集群：暂停 Sink，停用 Source、桥接和在线备份；所有节点必须一致',
   'node.config-source': '提供配置文件更新的文件；通过 `covey check` 的版本会在 30 秒内覆盖配置文件并重新加载；空：不使用',
   'log.level': '日志的最低级别',
@@ -89,6 +90,7 @@ export default {
   'cluster.backup-count': '每个分区的备份副本数；复制因子为此值加一',
   'cluster.zone': '此节点的故障域，例如可用区或机架；一个分区的各副本放在不同的故障域；为空：此节点自成一个故障域',
   'cluster.minimum-members': '法定人数：服务客户端所需的互联节点数；0：cluster.members 的多数；使用 cluster.dns 时必填，且必须是节点的多数',
+  'cluster.disconnect-rate': '正在停止或排空的节点每秒断开的客户端数；若总用时不足 5 秒，或 node.stop-timeout、排空期限过短，则会更快',
   'cluster.stateful-set': 'Kubernetes StatefulSet 的名称，其副本数即期望的集群规模。此时只有被缩容的 Pod 在收到 SIGTERM 时排空，已宕机的则被移除；空：不使用',
   'cluster.initial-members': '使用 cluster.dns 时集群启动时的规模，其多数在场才能组建或恢复集群；0：cluster.minimum-members',
   'cluster.recovery-members': '整个集群停机后，开始从磁盘恢复之前必须回归的节点数；0：全部。缺少的节点多于 cluster.backup-count 时会丢失数据',
