@@ -25,6 +25,7 @@ keep_logs() {
 }
 trap 'keep_logs || true; clean_up' EXIT
 
+covey_sets=(--set node.stop-timeout=540 "${covey_sets[@]}")
 start_covey
 status=0
 driver "${steps_command[@]}" | tee "$scratch/run" | grep --line-buffered -v '^{' || status=$?

@@ -30,7 +30,8 @@ public final class ConnectedRun implements Callable<Integer> {
     private static final int PROGRESS_MILLIS = 10_000;
 
     /** The time from SIGTERM to SIGKILL, as in Kubernetes by default. */
-    private static final int GRACE_SECONDS = 30;
+    /** The {@code node.stop-timeout} that {@code scripts/bench} sets. */
+    private static final int GRACE_SECONDS = 540;
 
     /** Longer than a lease. */
     private static final int PAUSE_MILLIS = 8_000;
