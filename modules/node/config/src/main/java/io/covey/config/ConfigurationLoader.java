@@ -109,6 +109,19 @@ public final class ConfigurationLoader {
         return new Configuration(loader.values, loader.warnings);
     }
 
+    /**
+     * Returns the value that a YAML list with these items gives a key.
+     *
+     * @throws ConfigurationException if the key takes a single value
+     */
+    public static String listValue(String key, List<String> items) {
+        Setting setting = Settings.find(key);
+        if (setting != null && !setting.isList()) {
+            throw new ConfigurationException(key + ": a list is not allowed; expected " + setting.allowedValues());
+        }
+        return YamlFile.join(setting, items);
+    }
+
     /** Checks each key and value of a file by itself, and returns the warnings. Required keys may be missing. */
     public static List<String> checkEntries(Path file) {
         ConfigurationLoader loader = new ConfigurationLoader(System.getProperty("user.home"));

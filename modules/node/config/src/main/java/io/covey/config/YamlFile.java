@@ -204,7 +204,7 @@ final class YamlFile {
             if (item instanceof MappingNode mapping && !parts.isEmpty()) {
                 items.add(words(key, mapping, parts));
             } else if (item instanceof ScalarNode scalar && !isNull(item)) {
-                items.add(keepsCommas(setting) ? escaped(scalar.getValue()) : scalar.getValue());
+                items.add(scalar.getValue());
             } else {
                 String expected = setting == null
                         ? "nested keys, one per line as 'key: value'"
@@ -216,7 +216,14 @@ final class YamlFile {
                         + " line " + line(item) + ") is not allowed; expected " + expected);
             }
         }
-        return String.join(setting != null && setting.type() == Setting.Type.LINES ? "; " : ",", items);
+        return join(setting, items);
+    }
+
+    /** Returns the one-line form of a list. The setting is null for an unknown key. */
+    static String join(@Nullable Setting setting, List<String> items) {
+        return String.join(
+                setting != null && setting.type() == Setting.Type.LINES ? "; " : ",",
+                keepsCommas(setting) ? items.stream().map(YamlFile::escaped).toList() : items);
     }
 
     private static boolean keepsCommas(@Nullable Setting setting) {

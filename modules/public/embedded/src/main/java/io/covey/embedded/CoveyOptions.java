@@ -1,11 +1,17 @@
 package io.covey.embedded;
 
+import io.covey.config.ConfigurationException;
+import io.covey.config.ConfigurationLoader;
 import io.covey.plugin.Plugin;
+import java.lang.reflect.Array;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The configuration and users of an embedded broker.
@@ -28,13 +34,44 @@ public final class CoveyOptions {
      * Sets a configuration key, like {@code key: value} in {@code covey.yaml}. Keys in the sections {@code cluster},
      * {@code storage}, {@code management} and {@code log} are not allowed.
      *
-     * @param value a number, a boolean, a {@link Duration}, or a string such as {@code "30s"}, {@code "2MB"} or a
-     *     comma-separated list
+     * @param value a number, a boolean, a {@link Duration}, a string such as {@code "30s"} or {@code "2MB"}, or a
+     *     collection or array of these
      * @return these options
+     * @throws IllegalArgumentException if the value is a map, or a list for a key that takes a single value
      */
     public CoveyOptions set(String key, Object value) {
-        values.put(key, value instanceof Duration duration ? withUnit(duration) : value.toString());
+        values.put(key, isList(value) ? listText(key, value) : text(key, value));
         return this;
+    }
+
+    private static boolean isList(Object value) {
+        return value instanceof Collection<?>
+                || (value != null && value.getClass().isArray());
+    }
+
+    private static String listText(String key, Object list) {
+        Object array = list instanceof Collection<?> items ? items.toArray() : list;
+        try {
+            return ConfigurationLoader.listValue(
+                    key,
+                    IntStream.range(0, Array.getLength(array))
+                            .mapToObj(i -> text(key, Array.get(array, i)))
+                            .toList());
+        } catch (ConfigurationException invalid) {
+            throw new IllegalArgumentException(invalid.getMessage(), invalid);
+        }
+    }
+
+    private static String text(String key, @Nullable Object value) {
+        if (value == null || isList(value)) {
+            throw new IllegalArgumentException(key + ": " + (value == null ? "null" : "a nested list")
+                    + " is not allowed; expected a string, a number, a boolean or a Duration");
+        }
+        if (value instanceof Map<?, ?>) {
+            throw new IllegalArgumentException(
+                    key + ": a map is not allowed; set each key by its full name, and write a list item as a string");
+        }
+        return value instanceof Duration duration ? withUnit(duration) : value.toString();
     }
 
     private static String withUnit(Duration duration) {
