@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.HashSet;
 import java.util.Set;
+import org.eclipse.paho.client.mqttv3.MqttClient;
+import org.eclipse.paho.client.mqttv3.MqttException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -78,6 +82,64 @@ class CoveyExtensionTest {
             assertThat(SEEN.add(broker)).isTrue();
         }
     }
+
+    @Nested
+    @TestInstance(Lifecycle.PER_CLASS)
+    @ExtendWith(CoveyExtension.class)
+    class WithOneInstancePerClass {
+        private final Covey ofConstructor;
+
+        WithOneInstancePerClass(Covey broker) {
+            ofConstructor = broker;
+        }
+
+        @RepeatedTest(2)
+        void injectsTheBrokerIntoTheConstructor(Covey broker) {
+            assertThat(broker).isSameAs(ofConstructor);
+        }
+    }
+
+    @Nested
+    @TestInstance(Lifecycle.PER_CLASS)
+    class WithOneInstancePerClassAndAStaticField {
+        @RegisterExtension
+        static final CoveyExtension COVEY = new CoveyExtension();
+
+        private final Covey ofInitializer = COVEY.broker();
+
+        @RepeatedTest(2)
+        void startsTheBrokerBeforeTheInstance(Covey broker) {
+            assertThat(broker).isSameAs(ofInitializer);
+        }
+
+        @AfterAll
+        void keepsItUntilTheLastTest() {
+            assertThat(COVEY.broker()).isSameAs(ofInitializer);
+        }
+    }
+
+    abstract static class WithASharedBroker {
+        @RegisterExtension
+        static final CoveyExtension COVEY = CoveyExtension.shared();
+
+        private static final Covey BEFORE_ANY_CALLBACK = COVEY.broker();
+
+        @Test
+        void keepsTheBrokerRunningAcrossClasses(Covey broker) throws MqttException {
+            assertThat(broker).isSameAs(BEFORE_ANY_CALLBACK);
+            try (MqttClient client = new MqttClient(broker.uri(), "device", null)) {
+                client.connect();
+                client.disconnect();
+            }
+        }
+    }
+
+    @Nested
+    class OneSharingClass extends WithASharedBroker {}
+
+    @Nested
+    @TestInstance(Lifecycle.PER_CLASS)
+    class AnotherSharingClass extends WithASharedBroker {}
 
     @Test
     @ExtendWith(CoveyExtension.class)
