@@ -683,7 +683,7 @@
             <includes>
               <include>src/main/java/**/*.java</include>
               <include>src/test/java/**/*.java</include>
-              <include>docs/plugin-example/src/**/*.java</include>
+              <include>docs/*-example/src/**/*.java</include>
             </includes>
             <!-- This also removes unused imports. -->
             <palantirJavaFormat>

@@ -89,6 +89,43 @@
         <targetPath>META-INF</targetPath>
       </resource>
     </resources>
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <!-- Builds the examples outside the reactor, against the packaged jars in a repository under target. -->
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-invoker-plugin</artifactId>
+          <version>3.9.1</version>
+          <configuration>
+            <projectsDirectory>${maven.multiModuleProjectDirectory}/docs</projectsDirectory>
+            <pomIncludes>
+              <pomInclude>${example.pom}</pomInclude>
+            </pomIncludes>
+            <failIfNoProjects>true</failIfNoProjects>
+            <cloneProjectsTo>${project.build.directory}/example</cloneProjectsTo>
+            <localRepositoryPath>${project.build.directory}/example-repository</localRepositoryPath>
+            <settingsFile>${project.basedir}/src/it/settings.xml</settingsFile>
+            <mergeUserSettings>true</mergeUserSettings>
+            <streamLogsOnFailures>true</streamLogsOnFailures>
+            <goals>
+              <goal>verify</goal>
+            </goals>
+            <properties>
+              <failIfNoTests>true</failIfNoTests>
+              <argLine>${test.jvm.args}</argLine>
+            </properties>
+          </configuration>
+          <executions>
+            <execution>
+              <goals>
+                <goal>install</goal>
+                <goal>run</goal>
+              </goals>
+            </execution>
+          </executions>
+        </plugin>
+      </plugins>
+    </pluginManagement>
     <plugins>
       <plugin>
         <!--
@@ -314,47 +351,52 @@
       </build>
     </profile>
     <profile>
-      <id>full</id>
+      <id>suite-gate</id>
       <activation>
         <property>
           <name>suite</name>
           <value>gate</value>
         </property>
       </activation>
+      <properties>
+        <example.pom>plugin-example/pom.xml</example.pom>
+      </properties>
       <build>
         <plugins>
           <plugin>
-            <!-- Builds the example outside the reactor, against the packaged jars in a repository under target. -->
-            <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-invoker-plugin</artifactId>
-            <version>3.9.1</version>
-            <configuration>
-              <projectsDirectory>${maven.multiModuleProjectDirectory}/docs/plugin-example</projectsDirectory>
-              <pomIncludes>
-                <pomInclude>pom.xml</pomInclude>
-              </pomIncludes>
-              <failIfNoProjects>true</failIfNoProjects>
-              <cloneProjectsTo>${project.build.directory}/example</cloneProjectsTo>
-              <localRepositoryPath>${project.build.directory}/example-repository</localRepositoryPath>
-              <settingsFile>${project.basedir}/src/it/settings.xml</settingsFile>
-              <mergeUserSettings>true</mergeUserSettings>
-              <streamLogsOnFailures>true</streamLogsOnFailures>
-              <goals>
-                <goal>verify</goal>
-              </goals>
-              <properties>
-                <failIfNoTests>true</failIfNoTests>
-                <argLine>${test.jvm.args}</argLine>
-              </properties>
-            </configuration>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>install</goal>
-                  <goal>run</goal>
-                </goals>
-              </execution>
-            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>suite-integrations</id>
+      <activation>
+        <property>
+          <name>suite</name>
+          <value>integrations</value>
+        </property>
+      </activation>
+      <properties>
+        <example.pom>spring-example/pom.xml</example.pom>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-invoker-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>full</id>
+      <properties>
+        <example.pom>*-example/pom.xml</example.pom>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-invoker-plugin</artifactId>
           </plugin>
         </plugins>
       </build>

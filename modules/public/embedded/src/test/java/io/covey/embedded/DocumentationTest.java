@@ -15,19 +15,25 @@ import org.junit.jupiter.api.Test;
 class DocumentationTest {
     private static final Path ROOT = Path.of(System.getProperty("covey.root"));
     private static final Pattern JAVA = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
+    private static final List<String> TESTED = List.of(
+            "modules/public/embedded/src/test/java/io/covey/embedded/GreetingTest",
+            "modules/public/embedded/src/test/java/io/covey/embedded/DocumentedTest",
+            "docs/spring-example/src/test/java/com/example/thermostat/MqttTestBase",
+            "docs/spring-example/src/test/java/com/example/thermostat/ReadingsTest",
+            "modules/testing/integration-tests/src/test/java/io/covey/it/recipe/CoveyContainer",
+            "modules/testing/integration-tests/src/test/java/io/covey/it/recipe/CoveyContainerTest");
 
     @Test
     void hasOnlyCodeThatRuns() throws IOException {
         String tests = "";
-        for (String name : List.of("GreetingTest", "DocumentedTest")) {
-            tests += withoutLayout(Files.readString(
-                    ROOT.resolve("modules/public/embedded/src/test/java/io/covey/embedded/" + name + ".java")));
+        for (String file : TESTED) {
+            tests += withoutLayout(Files.readString(ROOT.resolve(file + ".java")));
         }
         List<String> documented = JAVA.matcher(Files.readString(ROOT.resolve("docs/guides/integrate/embedding.md")))
                 .results()
                 .map((MatchResult block) -> withoutLayout(block.group(1)))
                 .toList();
-        assertThat(documented).hasSizeGreaterThanOrEqualTo(3);
+        assertThat(documented).hasSizeGreaterThanOrEqualTo(7);
         for (String code : documented) {
             assertThat(tests).contains(code);
         }

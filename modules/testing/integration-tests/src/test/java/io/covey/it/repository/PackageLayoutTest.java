@@ -58,10 +58,10 @@ class PackageLayoutTest {
         assertThat(checked).isPositive();
     }
 
-    /** Returns Covey's own classes. The example plugin is a separate project. */
+    /** Returns Covey's own classes. The examples are separate projects. */
     private static List<Path> classes() throws IOException {
         return RepositoryFiles.all().stream()
-                .filter(file -> !file.toString().contains("docs/plugin-example/"))
+                .filter(file -> !file.toString().matches(".*docs/\\w+-example/.*"))
                 .filter(file -> file.toString().endsWith(".java") && !file.endsWith(PACKAGE_INFO))
                 .toList();
     }
