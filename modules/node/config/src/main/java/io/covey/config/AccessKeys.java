@@ -31,38 +31,45 @@ public final class AccessKeys {
                     + " it receives a POST request with clientid, username, peerhost and client_attrs as JSON;"
                     + " see docs/guides/secure/authorization.md")
             .knownAs("authorization.sources (http)", "", "")
+            .reloadableFromFile()
             .text("");
 
     public static final Key<Secret> HTTP_AUTHORIZATION = KEYS.define("access.http.authorization")
             .describe("value of the Authorization header in requests to access.http.url")
+            .reloadableFromFile()
             .secret();
 
     public static final Key<Duration> HTTP_TIMEOUT = KEYS.define("access.http.timeout")
             .describe("request timeout; the client is refused when it expires")
             .tuning()
+            .reloadableFromFile()
             .duration(Unit.MILLISECONDS, 5000, 10, 9000);
 
     public static final Key<Integer> HTTP_CONNECTIONS = KEYS.define("access.http.connections")
             .describe("maximum number of concurrent requests from each node to access.http.url; further"
                     + " clients wait for up to the timeout")
             .tuning()
+            .reloadableFromFile()
             .integer(256, 1, 10_000);
 
     public static final Key<String> HTTP_CA_FILE = KEYS.define("access.http.ca-file")
             .describe("CA certificates (PEM file, directory or Java trust store) that verify the https:// server"
                     + " of access.http.url; reloaded"
                     + " when it changes; empty: the JVM's trust store")
+            .reloadableFromFile()
             .path("");
 
     public static final Key<String> HTTP_PROXY = KEYS.define("access.http.proxy")
             .describe("HTTP proxy for access.http.url, as http://[USER:PASSWORD@]HOST:PORT; empty: the JVM's"
                     + " proxy settings, by default none")
+            .reloadableFromFile()
             .text("");
 
     public static final Key<Duration> HTTP_CACHE = KEYS.define("access.http.cache")
             .describe("how long a client's rules are cached for its next connection; 0: no caching")
             .knownAs("authorization.cache.ttl", "", "")
             .tuning()
+            .reloadableFromFile()
             .duration(Unit.SECONDS, 60, 0, 86_400);
 
     public static final Key<String> REFUSED_PUBLISH = KEYS.define("access.refused-publish")

@@ -12,6 +12,7 @@ public final class AuthKeys {
                     + " method is configured")
             .knownAs("listeners.tcp.*.enable_authn", "", "allow_anonymous")
             .inVerneMq("allow_anonymous")
+            .reloadableFromFile()
             .bool(true);
 
     public static final Key<String> PASSWORD_FILE = KEYS.define("auth.password-file")
@@ -19,6 +20,7 @@ public final class AuthKeys {
                     + " reloaded when it changes")
             .knownAs("authentication (password_based:built_in_database)", "", "password_file")
             .inVerneMq("vmq_passwd.password_file")
+            .reloadableFromFile()
             .path("");
 
     public static final Key<Boolean> BIND_SESSIONS = KEYS.define("auth.bind-sessions")
@@ -42,66 +44,79 @@ public final class AuthKeys {
                     + " certificate, signature, jwt, password-file, sql, http, plugins; empty: all configured methods,"
                     + " in that order")
             .knownAs("authentication", "", "")
+            .reloadableFromFile()
             .list("");
 
     public static final Key<List<String>> PLUGINS = KEYS.define("auth.plugins")
             .describe("plugins whose authenticators are tried, in this order")
+            .reloadableFromFile()
             .list("");
 
     public static final Key<String> SIGNATURE_FILE = KEYS.define("auth.signature-file")
             .describe("file with access-key:secret-key lines, for clients that authenticate by signing their"
                     + " client id, as with Aliyun's MQ for IoT; reloaded when it changes")
+            .reloadableFromFile()
             .path("");
 
     public static final Key<String> JWT_KEY_FILE = KEYS.define("auth.jwt.key-file")
             .describe("keys that verify JSON Web Tokens: public keys or certificates as PEM, a JSON Web Key"
                     + " Set, or an HMAC secret; reloaded when it changes")
             .knownAs("authentication (jwt): public_key, secret", "", "")
+            .reloadableFromFile()
             .path("");
 
     public static final Key<String> JWT_JWKS_URL = KEYS.define("auth.jwt.jwks-url")
             .describe("URL of an identity provider's JSON Web Key Set; fetched again every 5 minutes")
             .knownAs("authentication (jwt): endpoint", "", "")
+            .reloadableFromFile()
             .text("");
 
     public static final Key<Duration> JWT_TIMEOUT = KEYS.define("auth.jwt.timeout")
             .describe("deadline for fetching auth.jwt.jwks-url, including redirects and the body")
             .tuning()
+            .reloadableFromFile()
             .duration(Unit.MILLISECONDS, 5000, 10, 9000);
 
     public static final Key<String> JWT_CA_FILE = KEYS.define("auth.jwt.ca-file")
             .describe("CA certificates (PEM file, directory or Java trust store) that verify the https:// server"
                     + " of auth.jwt.jwks-url; reloaded"
                     + " when it changes; empty: the JVM's trust store")
+            .reloadableFromFile()
             .path("");
 
     public static final Key<String> JWT_PROXY = KEYS.define("auth.jwt.proxy")
             .describe("HTTP proxy for auth.jwt.jwks-url, as http://[USER:PASSWORD@]HOST:PORT; empty: the JVM's"
                     + " proxy settings, by default none")
+            .reloadableFromFile()
             .text("");
 
     public static final Key<List<String>> JWT_AUDIENCE = KEYS.define("auth.jwt.audience")
             .describe("accepted values of the claim aud; empty: not checked. Set it with auth.jwt.jwks-url, or"
                     + " tokens for other applications are accepted")
+            .reloadableFromFile()
             .list("");
 
     public static final Key<List<String>> JWT_ISSUER = KEYS.define("auth.jwt.issuer")
             .describe("accepted values of the claim iss; empty: not checked")
+            .reloadableFromFile()
             .list("");
 
     public static final Key<String> JWT_FROM = KEYS.define("auth.jwt.from")
             .describe("CONNECT field that carries the token")
             .knownAs("authentication (jwt): from", "", "")
+            .reloadableFromFile()
             .choice("password", List.of("password", "user-name"));
 
     public static final Key<String> JWT_USER_CLAIM = KEYS.define("auth.jwt.user-claim")
             .describe("claim that provides the user name for ACL rules")
+            .reloadableFromFile()
             .text("sub");
 
     public static final Key<List<String>> JWT_CLAIMS = KEYS.define("auth.jwt.claims")
             .describe("required claim values, such as sub=%u, clientid=%c, site=north; %u is the user name in"
                     + " CONNECT, %c the client id")
             .knownAs("authentication (jwt): verify_claims", "", "")
+            .reloadableFromFile()
             .list("");
 
     public static final Key<String> SQL_URL = KEYS.define("auth.sql.url")
@@ -110,12 +125,14 @@ public final class AuthKeys {
                             + " jdbc:mariadb://HOST/DATABASE or jdbc:mysql://HOST/DATABASE; see docs/guides/secure/auth-backends.md")
             .knownAs("authentication (mysql or postgresql): server", "", "auth_opt_pg_host, auth_opt_mysql_host")
             .inVerneMq("vmq_diversity.*.host")
+            .reloadableFromFile()
             .text("");
 
     public static final Key<String> SQL_USER = KEYS.define("auth.sql.user")
             .describe("database user name")
             .knownAs("authentication (mysql or postgresql): username", "", "auth_opt_pg_user, auth_opt_mysql_user")
             .inVerneMq("vmq_diversity.*.user")
+            .reloadableFromFile()
             .text("");
 
     public static final Key<Secret> SQL_PASSWORD = KEYS.define("auth.sql.password")
@@ -125,6 +142,7 @@ public final class AuthKeys {
                     "",
                     "auth_opt_pg_password, auth_opt_mysql_password")
             .inVerneMq("vmq_diversity.*.password")
+            .reloadableFromFile()
             .secret();
 
     public static final Key<String> SQL_QUERY = KEYS.define("auth.sql.query")
@@ -135,6 +153,7 @@ public final class AuthKeys {
                     "authentication (mysql or postgresql): query",
                     "",
                     "auth_opt_pg_userquery, auth_opt_mysql_userquery")
+            .reloadableFromFile()
             .text("SELECT * FROM mqtt_user WHERE username = %u");
 
     public static final Key<String> SQL_RULES_QUERY = KEYS.define("auth.sql.rules-query")
@@ -145,6 +164,7 @@ public final class AuthKeys {
                     "authorization.sources (mysql or postgresql): query",
                     "",
                     "auth_opt_pg_aclquery, auth_opt_mysql_aclquery")
+            .reloadableFromFile()
             .text("");
 
     public static final Key<Integer> SQL_CONNECTIONS = KEYS.define("auth.sql.connections")
@@ -152,16 +172,19 @@ public final class AuthKeys {
             .knownAs("authentication (mysql or postgresql): pool_size", "", "")
             .inVerneMq("vmq_diversity.*.pool_size")
             .tuning()
+            .reloadableFromFile()
             .integer(8, 1, 256);
 
     public static final Key<Duration> SQL_TIMEOUT = KEYS.define("auth.sql.timeout")
             .describe("query timeout; the client is refused when it expires")
             .tuning()
+            .reloadableFromFile()
             .duration(Unit.MILLISECONDS, 5000, 10, 9000);
 
     public static final Key<Duration> SQL_CACHE = KEYS.define("auth.sql.cache")
             .describe("how long a successful authentication is cached; 0: no caching")
             .tuning()
+            .reloadableFromFile()
             .duration(Unit.SECONDS, 10, 0, 86_400);
 
     public static final Key<String> HTTP_URL = KEYS.define("auth.http.url")
@@ -169,22 +192,26 @@ public final class AuthKeys {
                     + " username, password, peerhost and listener as JSON")
             .knownAs("authentication (http): url", "", "")
             .inVerneMq("vmq_webhooks.*.endpoint")
+            .reloadableFromFile()
             .text("");
 
     public static final Key<String> HTTP_REQUEST = KEYS.define("auth.http.request")
             .describe("the protocol of the service; emqx: like covey, but status 200 without a body does not"
                     + " authenticate; vernemq: the webhook auth_on_register of VerneMQ")
+            .reloadableFromFile()
             .choice("covey", List.of("covey", "emqx", "vernemq"));
 
     public static final Key<Secret> HTTP_AUTHORIZATION = KEYS.define("auth.http.authorization")
             .describe("value of the Authorization header in requests to auth.http.url")
             .knownAs("authentication (http): headers", "", "")
+            .reloadableFromFile()
             .secret();
 
     public static final Key<Duration> HTTP_TIMEOUT = KEYS.define("auth.http.timeout")
             .describe("request timeout; the client is refused when it expires")
             .knownAs("authentication (http): request_timeout", "", "")
             .tuning()
+            .reloadableFromFile()
             .duration(Unit.MILLISECONDS, 5000, 10, 9000);
 
     public static final Key<Integer> HTTP_CONNECTIONS = KEYS.define("auth.http.connections")
@@ -192,22 +219,26 @@ public final class AuthKeys {
                     + " wait for up to the timeout")
             .knownAs("authentication (http): pool_size", "", "")
             .tuning()
+            .reloadableFromFile()
             .integer(256, 1, 10_000);
 
     public static final Key<String> HTTP_CA_FILE = KEYS.define("auth.http.ca-file")
             .describe("CA certificates (PEM file, directory or Java trust store) that verify the https:// server"
                     + " of auth.http.url; reloaded"
                     + " when it changes; empty: the JVM's trust store")
+            .reloadableFromFile()
             .path("");
 
     public static final Key<String> HTTP_PROXY = KEYS.define("auth.http.proxy")
             .describe("HTTP proxy for auth.http.url, as http://[USER:PASSWORD@]HOST:PORT; empty: the JVM's"
                     + " proxy settings, by default none")
+            .reloadableFromFile()
             .text("");
 
     public static final Key<Duration> HTTP_CACHE = KEYS.define("auth.http.cache")
             .describe("how long a successful authentication is cached; 0: no caching")
             .tuning()
+            .reloadableFromFile()
             .duration(Unit.SECONDS, 10, 0, 86_400);
 
     /** The keys of the HTTP client for {@link #JWT_JWKS_URL}. */

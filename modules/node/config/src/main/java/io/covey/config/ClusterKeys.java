@@ -22,10 +22,12 @@ public final class ClusterKeys {
                     + " empty: any host that can reach the cluster ports and knows the cluster name can join")
             .knownAs("node.cookie", "", "")
             .inVerneMq("distributed_cookie")
+            .reloadableFromFile()
             .secret();
 
     public static final Key<Secret> FORMER_SECRET = KEYS.define("cluster.former-secret")
             .describe("previous cluster secret, which is also accepted during a rolling secret rotation")
+            .reloadableFromFile()
             .secret();
 
     public static final Key<Boolean> SECRET_REQUIRED = KEYS.define("cluster.secret-required")
@@ -115,6 +117,7 @@ public final class ClusterKeys {
     public static final Key<String> FORMAT_VERSION = KEYS.define("cluster.format-version")
             .describe("newest format version that the cluster or standalone node may write; 13 keeps a rollback to"
                     + " Covey 0.4 possible, 12 to 0.3, 9 to 0.2, and 8 to 0.1; auto: the newest that all nodes support")
+            .reloadableFromFile()
             .choice("auto", List.of("auto", "8", "9", "10", "11", "12", "13", "14"));
 
     public static final Key<Integer> PARTITIONS = KEYS.define("cluster.partitions")
@@ -155,10 +158,12 @@ public final class ClusterKeys {
     public static final Key<String> REBALANCE = KEYS.define("cluster.rebalance")
             .describe("auto: when the cluster is stable and its nodes have uneven numbers of clients, connections are"
                     + " closed so that the clients spread evenly; manual: only with `covey rebalance`")
+            .reloadableFromFile()
             .choice("manual", List.of("manual", "auto"));
 
     public static final Key<Integer> REBALANCE_RATE = KEYS.define("cluster.rebalance-rate")
             .describe("maximum number of connections that a rebalance closes per second in the whole cluster")
+            .reloadableFromFile()
             .integer(500, 1, 5_000);
 
     public static final Key<Duration> BATCH_LINGER = KEYS.define("batch.linger")

@@ -73,6 +73,13 @@ public final class Configuration {
         return new Configuration(all, warnings);
     }
 
+    /** Returns a copy in which the given keys are as in another configuration, or absent if that lacks them. */
+    public Configuration withValuesOf(Configuration other, Set<String> keys) {
+        Map<String, Value> all = new TreeMap<>(values);
+        keys.forEach(key -> all.compute(key, (same, value) -> other.values.get(key)));
+        return new Configuration(all, warnings);
+    }
+
     /** Returns the value of a key. */
     public <T> T get(Key<T> key) {
         return key.read(this);
@@ -109,8 +116,13 @@ public final class Configuration {
 
     /** Returns the value of a secret key. */
     Secret secret(String key) {
+        return new Secret(text(key), secretFile(key));
+    }
+
+    /** Returns the file that a secret was read from, or null. */
+    public @Nullable Path secretFile(String key) {
         Value value = values.get(key);
-        return new Secret(text(key), value == null ? null : value.secretFile());
+        return value == null ? null : value.secretFile();
     }
 
     /** Returns the value of a numeric key by name, in the key's base unit. */
@@ -234,7 +246,7 @@ public final class Configuration {
      * @param value the effective value, with secrets masked
      * @param source a file, an environment variable, {@code --set}, {@code default} or a runtime override
      * @param defaultValue the default, or the empty string if there is none
-     * @param changeable whether a running node applies changes
+     * @param changeable whether the key accepts a runtime override
      * @param meaning the one-line description
      * @param unit the unit of a bare number, such as {@code seconds}, or the empty string
      * @param choices the allowed values, or an empty list if they cannot be enumerated
@@ -273,9 +285,21 @@ public final class Configuration {
         return value == null ? null : shown(Settings.find(key), key, value);
     }
 
-    /** Returns whether a running node applies changes to this key. */
+    /** Returns whether this key accepts a runtime override. */
     public static boolean isChangeable(String key) {
-        return Settings.isChangeable(key);
+        return Settings.reloadingOf(key) == Setting.Reloading.FILE_OR_OVERRIDE;
+    }
+
+    /** Returns whether a reload of the file applies changes to this key. */
+    public static boolean isReloadable(String key) {
+        return Settings.reloadingOf(key) != Setting.Reloading.NONE;
+    }
+
+    /** Returns the values of all keys that start with a prefix, to detect a change. Secrets are not masked. */
+    public Map<String, String> section(String prefix) {
+        Map<String, String> texts = new TreeMap<>();
+        values.subMap(prefix, prefix + Character.MAX_VALUE).forEach((key, value) -> texts.put(key, value.text()));
+        return texts;
     }
 
     /** Returns one line per key in the form {@code key = value # source}, with secrets masked. */

@@ -34,6 +34,7 @@ public final class ConfigurationLoader {
     private final Map<String, Value> values = new TreeMap<>();
     private final List<String> warnings = new ArrayList<>();
     private final String home;
+    private boolean readsSecretFiles = true;
 
     private ConfigurationLoader(String home) {
         this.home = home;
@@ -60,18 +61,21 @@ public final class ConfigurationLoader {
             Map<String, String> environment,
             List<String> assignments,
             Map<String, String> changes) {
-        ConfigurationLoader loader = read(file, environment, assignments, changes);
+        ConfigurationLoader loader = read(file, environment, assignments, changes, true);
         loader.fillDefaults();
         return new Configuration(loader.values, loader.warnings);
     }
 
-    /** Like {@link #load(Path, Map, List, Map)}, but the result has only the keys that are set, and may lack required ones. */
+    /**
+     * Like {@link #load(Path, Map, List, Map)}, but the result has only the keys that are set, and may lack required ones.
+     * It omits the secrets whose key names a file, which the caller may not have.
+     */
     public static Configuration loadExplicit(
             @Nullable Path file,
             Map<String, String> environment,
             List<String> assignments,
             Map<String, String> changes) {
-        ConfigurationLoader loader = read(file, environment, assignments, changes);
+        ConfigurationLoader loader = read(file, environment, assignments, changes, false);
         return new Configuration(loader.values, loader.warnings);
     }
 
@@ -79,14 +83,17 @@ public final class ConfigurationLoader {
             @Nullable Path file,
             Map<String, String> environment,
             List<String> assignments,
-            Map<String, String> changes) {
+            Map<String, String> changes,
+            boolean readsSecretFiles) {
         ConfigurationLoader loader =
                 new ConfigurationLoader(environment.getOrDefault("HOME", System.getProperty("user.home")));
+        loader.readsSecretFiles = readsSecretFiles;
         if (file != null) {
             List<YamlFile.Entry> entries = YamlFile.read(file);
             if (entries.isEmpty() && Files.isRegularFile(file)) {
                 loader.warnings.add("the configuration file " + file + " sets no keys");
             }
+            rejectSecretsSetTwice(file, entries);
             entries.forEach(entry -> loader.readEntry(file, entry));
         }
         loader.readVariables(new TreeMap<>(environment));
@@ -125,6 +132,7 @@ public final class ConfigurationLoader {
     /** Checks each key and value of a file by itself, and returns the warnings. Required keys may be missing. */
     public static List<String> checkEntries(Path file) {
         ConfigurationLoader loader = new ConfigurationLoader(System.getProperty("user.home"));
+        loader.readsSecretFiles = false;
         YamlFile.read(file).forEach(entry -> loader.readEntry(file, entry));
         return loader.warnings;
     }
@@ -230,19 +238,23 @@ public final class ConfigurationLoader {
             warnings.add("the variable " + name + " is ignored, because " + overriding + " sets " + key);
             return;
         }
+        putSecretFile(key, file, "the variable " + name);
+    }
+
+    private void putSecretFile(String key, String file, String origin) {
         try {
             List<String> lines = Secret.lines(Path.of(file));
             if (lines.size() != 1) {
-                throw new ConfigurationException(key + ": the file '" + file + "' (from the variable " + name + ") has "
+                throw new ConfigurationException(key + ": the file '" + file + "' (from " + origin + ") has "
                         + lines.size() + " lines; expected a single line with the secret");
             }
-            String source = "the file " + file + " in the variable " + name;
+            String source = "the file " + file + " in " + origin;
             put(key, lines.get(0), source);
             values.computeIfPresent(key, (same, value) -> new Value(value.text(), source, Path.of(file)));
         } catch (IOException | InvalidPathException e) {
             String reason = e instanceof IOException failure ? TextFile.reason(failure) : "invalid path";
             throw new ConfigurationException(
-                    key + ": cannot read the file '" + file + "' (from the variable " + name + "): " + reason);
+                    key + ": cannot read the file '" + file + "' (from " + origin + "): " + reason);
         }
     }
 
@@ -271,6 +283,11 @@ public final class ConfigurationLoader {
 
     private void put(String key, String value, String source) {
         Setting setting = Settings.find(key);
+        String secret = Settings.secretOfFile(key);
+        if (secret != null) {
+            putFileOfSecret(secret, TextFile.strip(value), source);
+            return;
+        }
         if (setting == null) {
             String near = nearestKey(key);
             throw new ConfigurationException("unknown key " + shown(null, key) + " (from " + source + "); "
@@ -290,6 +307,27 @@ public final class ConfigurationLoader {
                     + ") is a literal topic level, not a wildcard as in VerneMQ; use # to match all topics");
         }
         values.put(key, new Value(setting.type() == Setting.Type.PATH ? path(key, checked, source) : checked, source));
+    }
+
+    /** Reads a secret from the file that the key {@code SECRET-file} names. */
+    private void putFileOfSecret(String secret, String file, String source) {
+        if (source.equals(Configuration.RUNTIME_OVERRIDE)) { // an operator could have any file sent to a target
+            throw new ConfigurationException(secret + "-file: '" + file + "' (from " + source
+                    + ") is not allowed; only the configuration file or the environment may name the file of a secret");
+        }
+        if (!file.isEmpty() && readsSecretFiles) {
+            putSecretFile(secret, path(secret, file, source), source);
+        }
+    }
+
+    private static void rejectSecretsSetTwice(Path file, List<YamlFile.Entry> entries) {
+        for (YamlFile.Entry entry : entries) {
+            String secret = entry.text() == null ? null : Settings.secretOfFile(entry.key());
+            if (secret != null && entries.stream().anyMatch(each -> each.key().equals(secret) && each.text() != null)) {
+                throw new ConfigurationException(entry.key() + ": '" + entry.text() + "' (from " + file + " line "
+                        + entry.line() + ") is not allowed together with " + secret + "; expected one of them");
+            }
+        }
     }
 
     /** Expands a leading tilde to the home directory. Shells do not expand it in files or after an equals sign. */

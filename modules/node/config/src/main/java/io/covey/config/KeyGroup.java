@@ -28,7 +28,7 @@ final class KeyGroup {
         private String description = "";
         private EquivalentNames peers = EquivalentNames.NONE;
         private boolean tuning;
-        private boolean reloadable;
+        private Setting.Reloading reloading = Setting.Reloading.NONE;
         private List<String> allowed = List.of();
         private Setting.Range range = Setting.Range.NONE;
 
@@ -60,9 +60,18 @@ final class KeyGroup {
             return this;
         }
 
-        /** Marks the key as one that a running node applies without a restart. */
+        /** Marks the key as one that a running node applies without a restart, also as a runtime override. */
         Builder reloadable() {
-            reloadable = true;
+            reloading = Setting.Reloading.FILE_OR_OVERRIDE;
+            return this;
+        }
+
+        /**
+         * Marks the key as one that only a reload of the file applies. An override could redirect credentials, concern
+         * one machine only, or be rejected by the previous release after a rollback.
+         */
+        Builder reloadableFromFile() {
+            reloading = Setting.Reloading.FILE;
             return this;
         }
 
@@ -145,7 +154,7 @@ final class KeyGroup {
 
         private <T> Key<T> register(
                 Setting.Type type, @Nullable String defaultValue, BiFunction<Configuration, String, T> reader) {
-            settings.add(new Setting(name, type, defaultValue, allowed, range, description, peers, tuning, reloadable));
+            settings.add(new Setting(name, type, defaultValue, allowed, range, description, peers, tuning, reloading));
             return new Key<>(name, reader);
         }
     }

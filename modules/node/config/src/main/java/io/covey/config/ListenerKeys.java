@@ -36,16 +36,19 @@ public final class ListenerKeys {
     public static final Key<Boolean> ALLOW_ANONYMOUS = KEYS.define("listeners.*.allow-anonymous")
             .describe("whether clients of this listener may connect without credentials; defaults to false if the"
                     + " listener has a password-file, and otherwise to auth.allow-anonymous")
+            .reloadableFromFile()
             .bool(true);
 
     public static final Key<List<String>> AUTH_PLUGINS = KEYS.define("listeners.*.auth-plugins")
             .describe("plugins whose authenticators replace the node-wide authentication methods on this listener;"
                     + " tried after its password-file")
+            .reloadableFromFile()
             .list("");
 
     public static final Key<String> PASSWORD_FILE = KEYS.define("listeners.*.password-file")
             .describe("password file for the clients of this listener, in place of the authentication methods under"
                     + " auth and the stored users; reloaded when it changes")
+            .reloadableFromFile()
             .path("");
 
     public static final Key<String> ACCESS_FILE = KEYS.define("listeners.*.access-file")

@@ -280,10 +280,12 @@ public final class MqttKeys {
     public static final Key<List<String>> RECEIPT_TOPICS = KEYS.define("mqtt.receipt-topics")
             .describe("Topic Filters whose QoS 1 and 2 messages get delivery receipts; see"
                     + " docs/guides/integrate/receipts.md")
+            .reloadableFromFile()
             .list("");
 
     public static final Key<List<String>> SENDER_PROPERTY_TOPICS = KEYS.define("mqtt.sender-property-topics")
             .describe("Topic Filters whose messages get their sender and arrival time as User Properties")
+            .reloadableFromFile()
             .list("");
 
     public static final Key<Duration> SESSION_STUCK_AFTER = KEYS.define("mqtt.session.stuck-after")

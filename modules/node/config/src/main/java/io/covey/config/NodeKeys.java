@@ -45,31 +45,37 @@ public final class NodeKeys {
     public static final Key<String> LOG_FORMAT = KEYS.define("log.format")
             .describe("format of the log; json: one JSON object per line")
             .knownAs("log.console.formatter", "", "")
+            .reloadableFromFile()
             .choice("text", List.of("text", "json"));
 
     public static final Key<String> LOG_FILE = KEYS.define("log.file")
             .describe("file that the log is written to; reopened on SIGHUP; empty: standard error")
             .knownAs("log.file.path", "", "log_dest")
+            .reloadableFromFile()
             .path("");
 
     public static final Key<Long> LOG_FILE_SIZE = KEYS.define("log.file-size")
             .describe("size at which the log file is rotated")
             .knownAs("log.file.rotation_size", "", "")
+            .reloadableFromFile()
             .size(50L << 20, 1024, 1L << 40);
 
     public static final Key<Integer> LOG_ROTATED_FILES = KEYS.define("log.rotated-files")
             .describe("number of rotated log files that are kept")
             .knownAs("log.file.rotation_count", "", "")
+            .reloadableFromFile()
             .integer(10, 1, 20);
 
     public static final Key<Boolean> LOG_CONNECTIONS = KEYS.define("log.connections")
             .describe("log a line for each client that connects or disconnects")
             .knownAs("", "", "connection_messages")
+            .reloadableFromFile()
             .bool(false);
 
     public static final Key<Boolean> LOG_HIDE_USER_NAMES = KEYS.define("log.hide-user-names")
             .describe("redact all MQTT user names in the log, the management API and the dashboard, for"
                     + " clients that send an opaque token as user name; a JWT is always redacted")
+            .reloadableFromFile()
             .bool(false);
 
     private NodeKeys() {}

@@ -19,10 +19,21 @@ public final class Secret {
 
     private final @Nullable Path file;
     private volatile String text;
+    private volatile String loggedError = "";
 
     Secret(String text, @Nullable Path file) {
         this.text = text;
         this.file = file;
+    }
+
+    /** Returns a secret that has no file. */
+    public static Secret of(String text) {
+        return new Secret(text, null);
+    }
+
+    /** Returns the secret, or the empty string if there is none. */
+    public String text() {
+        return text;
     }
 
     /** Returns the non-blank lines of a secret file. A valid file has exactly one. */
@@ -49,13 +60,17 @@ public final class Secret {
             List<String> lines = lines(file);
             if (lines.size() == 1) {
                 text = Setting.unquotedText(lines.get(0));
+                loggedError = "";
                 return;
             }
             error = "it has " + lines.size() + " lines; expected a single line with the secret";
         } catch (IOException unreadable) {
             error = TextFile.reason(unreadable);
         }
-        LOG.warn("cannot reload a secret, keeping the previous one; file={} reason={}", file, error);
+        if (!error.equals(loggedError)) {
+            loggedError = error;
+            LOG.warn("cannot reload a secret, keeping the previous one; file={} reason={}", file, error);
+        }
     }
 
     @Override

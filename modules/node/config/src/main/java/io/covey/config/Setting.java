@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param range the bounds and base unit of a {@link Type#NUMBER}
  * @param peers the names of the equivalent settings in other brokers
  * @param tuning whether the reference lists the key among the tuning keys
- * @param reloadable whether a running node applies changes; new limits apply to new connections
+ * @param reloading how a running node applies changes; new limits apply to new connections
  */
 record Setting(
         String key,
@@ -30,7 +30,7 @@ record Setting(
         String description,
         EquivalentNames peers,
         boolean tuning,
-        boolean reloadable) {
+        Reloading reloading) {
 
     private static final Pattern ENTRY_NAME = Pattern.compile("[a-z0-9][a-z0-9-]*");
 
@@ -69,6 +69,16 @@ record Setting(
         LINES
     }
 
+    /** How a running node applies a change of a key. */
+    enum Reloading {
+        /** Only by a restart. */
+        NONE,
+        /** By a reload of the file. The REST API cannot override the key. */
+        FILE,
+        /** By a reload of the file, or by a runtime override. */
+        FILE_OR_OVERRIDE
+    }
+
     /** The names of the equivalent setting in other brokers. An empty string means that the broker has none. */
     record EquivalentNames(String emqx, String hivemq, String mosquitto, String verneMq) {
         private static final Pattern COMMA = Pattern.compile(", ");
@@ -102,6 +112,10 @@ record Setting(
     /** The inclusive bounds of a number, in its base unit. */
     record Range(long min, long max, Unit unit) {
         static final Range NONE = new Range(0, 0, Unit.NONE);
+    }
+
+    boolean reloadable() {
+        return reloading != Reloading.NONE;
     }
 
     long min() {

@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The registry of all configuration keys. */
 final class Settings {
+    private static final String FILE = "-file";
+
     private Settings() {}
 
     /** The keys that enable an authentication method. */
@@ -53,10 +55,17 @@ final class Settings {
             .map(key -> key.substring(0, key.indexOf('.')))
             .collect(Collectors.toUnmodifiableSet());
 
-    /** Returns whether a running node applies changes to this key, on SIGHUP or through the management port. */
-    static boolean isChangeable(String key) {
+    /** Returns how a running node applies changes to this key. */
+    static Setting.Reloading reloadingOf(String key) {
         Setting setting = find(key);
-        return setting != null && setting.reloadable();
+        return setting == null ? Setting.Reloading.NONE : setting.reloading();
+    }
+
+    /** Returns the secret key whose file the given key names, as {@code auth.sql.password-file} does, or null. */
+    static @Nullable String secretOfFile(String key) {
+        String secret = key.endsWith(FILE) && find(key) == null ? key.substring(0, key.length() - FILE.length()) : "";
+        Setting setting = secret.isEmpty() ? null : find(secret);
+        return setting != null && setting.type() == Setting.Type.SECRET ? secret : null;
     }
 
     /** Returns the definition of a key, or null if the key is unknown. */

@@ -57,6 +57,7 @@ public final class StorageKeys {
     public static final Key<Duration> BACKUP_MAX_AGE = KEYS.define("storage.backup-max-age")
             .describe("age of the last online backup above which `covey status` warns and CoveyBackupOverdue fires;"
                     + " 0: no backups are expected")
+            .reloadableFromFile()
             .duration(Unit.SECONDS, 0, 0, 366 * 86_400);
 
     public static final Key<String> RECOVERY = KEYS.define("storage.recovery")

@@ -56,22 +56,27 @@ public final class ValidationKeys {
 
     public static final Key<String> SCHEMA_TYPE = KEYS.define("schemas.*.type")
             .describe("the payload format that schema_decode reads under this name; see docs/reference/payloads.md")
+            .reloadableFromFile()
             .choice("protobuf", List.of("protobuf", "cbor", "text"));
 
     public static final Key<String> DESCRIPTOR_FILE = KEYS.define("schemas.*.descriptor-file")
             .describe("for protobuf: the output of protoc --include_imports --descriptor_set_out")
+            .reloadableFromFile()
             .path("");
 
     public static final Key<String> MESSAGE_TYPE = KEYS.define("schemas.*.message-type")
             .describe("for protobuf: the message type for the dashboard, and for rules that name none")
+            .reloadableFromFile()
             .text("");
 
     public static final Key<String> CHARSET = KEYS.define("schemas.*.charset")
             .describe("for text: the character set, such as GBK")
+            .reloadableFromFile()
             .text("");
 
     public static final Key<List<String>> SCHEMA_TOPICS = KEYS.define("schemas.*.topics")
             .describe("Topic Filters whose payloads the dashboard and the REST API decode with this schema")
+            .reloadableFromFile()
             .list("");
 
     private ValidationKeys() {}

@@ -52,11 +52,13 @@ class ConfigurationReferenceTest {
             4. `--set key=value` on the command line.
             5. Runtime overrides: `covey configuration KEY=VALUE` changes a key for the whole cluster, until it is reset.
 
-            Keys marked ↻ support hot reload: a running node accepts runtime overrides for them, and reads them from the
-            file again on `covey reload` or SIGHUP. Changed limits apply to new connections.
+            Keys marked ↻ or ⟲ support [hot reload](../guides/operate/runtime-settings.md): a running node reads them from
+            the file again on `covey reload` or SIGHUP. Those marked ↻ also accept runtime overrides. Changed limits apply to
+            new connections.
 
-            To keep a secret in its own file, append `_FILE` to its variable, as in `COVEY_CLUSTER__SECRET_FILE`. Do not
-            pass secrets with `--set`, because every user of the machine can read them in the process list.
+            To keep a secret in its own file, append `-file` to its key, as in `auth.sql.password-file`, or `_FILE` to its
+            variable, as in `COVEY_CLUSTER__SECRET_FILE`. Do not pass secrets with `--set`, because every user of the machine
+            can read them in the process list.
 
             ## Values
 
@@ -156,7 +158,12 @@ class ConfigurationReferenceTest {
                 code(setting.defaultValue() == null ? "" : setting.defaultValue()),
                 unit.label(),
                 setting.allowedValues().replace(" (" + unit.label() + ")" + unit.suffixHint(), ""),
-                setting.description() + (setting.reloadable() ? " ↻" : ""));
+                setting.description()
+                        + switch (setting.reloading()) {
+                            case NONE -> "";
+                            case FILE -> " ⟲";
+                            case FILE_OR_OVERRIDE -> " ↻";
+                        });
     }
 
     private static String otherBrokers() {
