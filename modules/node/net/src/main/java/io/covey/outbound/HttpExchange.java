@@ -138,8 +138,9 @@ final class HttpExchange {
             options.setProxyOptions(new ProxyOptions(proxy).setHost(address.getHostAddress()));
         }
         content.headers().forEach(options::putHeader);
-        if (!settings.authorization.isEmpty() && url.origin().equals(settings.url.origin())) {
-            options.putHeader("Authorization", settings.authorization);
+        String authorization = settings.authorization();
+        if (!authorization.isEmpty() && url.origin().equals(settings.url.origin())) {
+            options.putHeader("Authorization", authorization);
         }
         return options;
     }

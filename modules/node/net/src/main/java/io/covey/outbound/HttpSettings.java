@@ -4,6 +4,7 @@ import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.HttpKeys;
 import io.covey.config.Key;
+import io.covey.config.Secret;
 import io.covey.tls.CertificateException;
 import io.covey.tls.ClientCertificate;
 import io.covey.tls.RemoteTrustManager;
@@ -14,17 +15,19 @@ import java.net.ProxySelector;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The validated configuration of one HTTP endpoint. Reading it starts no thread and contacts no server. */
 public final class HttpSettings {
+    private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
+
     final HttpUrl url;
     final int timeoutMillis;
     final @Nullable RemoteTrustManager trusted;
     final @Nullable ClientCertificate certificate;
 
-    /** The value of the Authorization header, or the empty string. */
-    final String authorization;
+    private final Secret authorization;
 
     private final @Nullable HttpUrl proxy;
 
@@ -34,7 +37,7 @@ public final class HttpSettings {
         url = url(configuration, keys.url(), urlText);
         timeoutMillis = configuration.millis(keys.timeout());
         trusted = trusted(configuration, keys.caFile());
-        authorization = authorization(configuration, keys.authorization(), url);
+        authorization = authorization(configuration, keys.authorization());
         proxy = proxy(configuration, keys.proxy());
     }
 
@@ -95,12 +98,24 @@ public final class HttpSettings {
         }
     }
 
-    private static String authorization(Configuration configuration, @Nullable Key<?> key, HttpUrl url) {
-        String header = key == null ? "" : configuration.text(key).strip();
-        if (key != null
-                && header.chars().anyMatch(Character::isISOControl)) { // the HTTP library's error would quote the value
+    private static Secret authorization(Configuration configuration, @Nullable Key<Secret> key) {
+        Secret secret = key == null ? Secret.of("") : configuration.get(key);
+        // The HTTP library's error would quote the value.
+        if (key != null && secret.text().strip().chars().anyMatch(Character::isISOControl)) {
             throw configuration.notAllowed(key, "****", "a header value without control characters");
         }
+        return secret;
+    }
+
+    /** Reloads the Authorization header if it comes from a file. Blocks on disk I/O. */
+    public void reloadAuthorization() {
+        authorization.refresh();
+    }
+
+    /** Returns the value of the Authorization header, or the empty string. */
+    String authorization() {
+        // A reloaded file has not been validated.
+        String header = CONTROL.matcher(authorization.text().strip()).replaceAll("");
         if (!header.isEmpty() || url.userInfo().isEmpty()) {
             return header;
         }

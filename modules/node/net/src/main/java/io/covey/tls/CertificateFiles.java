@@ -1,5 +1,6 @@
 package io.covey.tls;
 
+import io.covey.config.Secret;
 import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.util.ArrayList;
@@ -19,9 +20,13 @@ import org.jspecify.annotations.Nullable;
  * @param password the password of an encrypted key or a PKCS#12 file; empty for none
  * @param chain a file with further intermediates of a server certificate, or null
  */
-public record CertificateFiles(Path certificate, @Nullable Path key, String password, @Nullable Path chain) {
-    public CertificateFiles(Path certificate, @Nullable Path key, String password) {
+public record CertificateFiles(Path certificate, @Nullable Path key, Secret password, @Nullable Path chain) {
+    public CertificateFiles(Path certificate, @Nullable Path key, Secret password) {
         this(certificate, key, password, null);
+    }
+
+    public CertificateFiles(Path certificate, @Nullable Path key, String password) {
+        this(certificate, key, Secret.of(password));
     }
 
     /**
@@ -29,10 +34,10 @@ public record CertificateFiles(Path certificate, @Nullable Path key, String pass
      *
      * @param files the files in any order; one file may contain both
      */
-    static List<CertificateFiles> pairs(List<Path> files, String password) throws CertificateException {
+    static List<CertificateFiles> pairs(List<Path> files, Secret password) throws CertificateException {
         Map<Path, CertificateReader> read = new LinkedHashMap<>();
         for (Path file : files) {
-            CertificateReader reader = new CertificateReader(false, password);
+            CertificateReader reader = new CertificateReader(false, password.text());
             reader.read(file, CertificateReader.bytes(file, false));
             read.put(file, reader);
         }

@@ -88,7 +88,7 @@ public final class ServerCertificate extends X509ExtendedKeyManager {
 
     private static KeyWithChain identity(CertificateFiles files, byte[] certificate, byte[] key, byte[] chain)
             throws CertificateException {
-        CertificateReader first = new CertificateReader(false, files.password());
+        CertificateReader first = new CertificateReader(false, files.password().text());
         first.read(files.certificate(), certificate);
         if (first.certificates().isEmpty()) {
             throw new CertificateException(
@@ -97,7 +97,8 @@ public final class ServerCertificate extends X509ExtendedKeyManager {
         Path keyFile = files.key();
         PrivateKey found = first.key();
         if (keyFile != null) {
-            CertificateReader second = new CertificateReader(true, files.password());
+            CertificateReader second =
+                    new CertificateReader(true, files.password().text());
             second.read(keyFile, key);
             found = second.key();
         }
@@ -131,6 +132,7 @@ public final class ServerCertificate extends X509ExtendedKeyManager {
             if (Arrays.equals(bytes, present.bytes)) {
                 return false;
             }
+            files.password().refresh(); // a renewed key may have a new password
             KeyWithChain identity = identity(files, certificate, key, chain);
             LoadedVersion last = new LoadedVersion(present.alias, present.identity, present.bytes, null);
             loaded = new LoadedVersion(String.valueOf(Long.parseLong(present.alias) + 1), identity, bytes, last);

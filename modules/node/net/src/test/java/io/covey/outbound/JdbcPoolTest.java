@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.covey.config.AuthKeys;
 import io.covey.config.ConfigurationLoader;
 import io.covey.config.Secret;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -19,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Against H2. DatabaseLogInTest of integration-tests covers PostgreSQL and MariaDB. */
 @Timeout(60)
@@ -47,6 +50,29 @@ class JdbcPoolTest {
                 return;
             } catch (JdbcPool.UnavailableException notYet) {
                 // The test's timeout ends the loop.
+            }
+        }
+    }
+
+    @Test
+    void aNewConnectionUsesTheCurrentPasswordFile(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("password"), "first");
+        Secret password = ConfigurationLoader.load(Map.of("auth.sql.password-file", file.toString()), "the test")
+                .get(AuthKeys.SQL_PASSWORD);
+        try (Connection admin = DriverManager.getConnection(url);
+                Statement statement = admin.createStatement()) {
+            statement.execute("CREATE USER covey PASSWORD 'first' ADMIN");
+            try (JdbcPool pool = new JdbcPool(new JdbcSettings(url, "covey", password, 1, 5_000))) {
+                awaitUsable(pool);
+                String session = pool.call("SELECT session_id()", JdbcPoolTest::value);
+
+                statement.execute("ALTER USER covey SET PASSWORD 'second'");
+                Files.writeString(file, "second");
+                statement.execute("CALL abort_session(" + session + ")");
+
+                awaitUsable(pool);
+                assertThat(pool.call("SELECT session_id()", JdbcPoolTest::value))
+                        .isNotEqualTo(session);
             }
         }
     }

@@ -3,6 +3,9 @@ package io.covey.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.covey.config.ConfigurationLoader;
+import io.covey.config.ManagementKeys;
+import io.covey.config.Secret;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,6 +14,7 @@ import java.security.KeyPair;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.util.Map;
 import java.util.Objects;
 import org.bouncycastle.openssl.jcajce.JcePEMEncryptorBuilder;
 import org.jspecify.annotations.Nullable;
@@ -110,6 +114,36 @@ class ServerCertificateTest {
         assertRefused(certificates, key, "wrong", true, "the password of the private key is wrong");
     }
 
+    private Path keyStore(X509Certificate certificate, KeyPair pair, String password) throws Exception {
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        store.setKeyEntry("broker", pair.getPrivate(), password.toCharArray(), new Certificate[] {certificate});
+        try (OutputStream out = Files.newOutputStream(directory.resolve("broker.p12"))) {
+            store.store(out, password.toCharArray());
+        }
+        return directory.resolve("broker.p12");
+    }
+
+    @Test
+    void aRenewedKeyMayHaveANewPassword() throws Exception {
+        Secret password = ConfigurationLoader.load(
+                        Map.of(
+                                "management.key-password-file",
+                                file("password", "first").toString()),
+                        "the test")
+                .get(ManagementKeys.KEY_PASSWORD);
+        ServerCertificate served =
+                ServerCertificate.read(new CertificateFiles(keyStore(own, keys, "first"), null, password));
+        X509Certificate renewed = authority.sign("CN=broker", otherKeys);
+
+        keyStore(renewed, otherKeys, "second");
+        assertThat(served.refresh()).as("before the password has changed").isFalse();
+        file("password", "second");
+
+        assertThat(served.refresh()).isTrue();
+        assertThat(served.leaf()).isEqualTo(renewed);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"PKCS12", "JKS"})
     void keyStoresWork(String type) throws Exception {
@@ -173,7 +207,7 @@ class ServerCertificateTest {
         ServerCertificate served = ServerCertificate.read(new CertificateFiles(
                 file("cert.pem", TestAuthority.pem(own)),
                 file("privkey.pem", TestAuthority.pkcs8(keys.getPrivate())),
-                "",
+                Secret.of(""),
                 file(
                         "chain.pem",
                         TestAuthority.pem(new TestAuthority("CN=Unrelated").certificate, authority.certificate))));
