@@ -4,6 +4,7 @@ import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.connection.spi.Permissions;
 import io.covey.protocol.QoS;
+import io.covey.reload.PreparedChange;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,15 @@ public interface AccessControl {
      */
     default void change(Configuration configuration) {
         throw new UnsupportedOperationException("this access control has no configurable rules");
+    }
+
+    /**
+     * Opens the authorization service and the ACL files of new listeners, for new connections. May block.
+     *
+     * @throws ConfigurationException if a setting or a file is invalid
+     */
+    default PreparedChange prepareSources(Configuration configuration) {
+        return PreparedChange.NONE;
     }
 
     /**

@@ -11,6 +11,7 @@ import io.covey.config.WatchedFile;
 import io.covey.connection.spi.Permissions;
 import io.covey.outbound.HttpSettings;
 import io.covey.protocol.QoS;
+import io.covey.reload.PreparedChange;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,13 +31,13 @@ public final class AccessRules implements AccessControl {
     private static final String FILE_KIND = "ACL file";
 
     private volatile RuleSource source;
-    private final @Nullable HttpAclService service;
+    private volatile @Nullable HttpAclService service;
     private final boolean endsRefusedPublisher;
     private final WithoutRules withoutRules;
     private final DenialListener denials;
 
     /** The ACLs of the listeners that have their own file, by listener name. */
-    private final Map<String, ListenerAcl> listeners = new HashMap<>();
+    private volatile Map<String, ListenerAcl> listeners = Map.of();
 
     /**
      * The source of the rules that apply to all clients.
@@ -65,12 +66,36 @@ public final class AccessRules implements AccessControl {
                 configuration.get(AccessKeys.REFUSED_PUBLISH).equals("disconnect");
         this.withoutRules = WithoutRules.of(configuration);
         this.denials = denials;
+        prepareSources(configuration).apply();
+    }
+
+    @Override
+    public PreparedChange prepareSources(Configuration configuration) {
+        Map<String, ListenerAcl> acls = new HashMap<>();
         for (String listener : listenersWithFile(configuration)) {
-            WatchedFile<Rules> file = watch(configuration, ListenerKeys.ACCESS_FILE.named(listener), List.of());
-            listeners.put(listener, new ListenerAcl(file, denials, endsRefusedPublisher));
+            ListenerAcl acl = listeners.get(listener); // a listener keeps its file while it is open
+            if (acl == null) {
+                WatchedFile<Rules> file = watch(configuration, ListenerKeys.ACCESS_FILE.named(listener), List.of());
+                acl = new ListenerAcl(file, denials, endsRefusedPublisher);
+            }
+            acls.put(listener, acl);
+        }
+        HttpAclService before = service;
+        if (before != null && before.hasSettingsOf(configuration)) {
+            return () -> listeners = acls;
         }
         // Last, so that an invalid file leaves no connection pool behind.
-        this.service = configuration.get(AccessKeys.HTTP_URL).isEmpty() ? null : new HttpAclService(configuration);
+        HttpAclService next =
+                configuration.get(AccessKeys.HTTP_URL).isEmpty() ? null : new HttpAclService(configuration);
+        return PreparedChange.of(
+                () -> {
+                    listeners = acls;
+                    service = next;
+                    if (before != null) {
+                        before.closeAfterPendingRequests();
+                    }
+                },
+                next == null ? () -> {} : next::close);
     }
 
     private static List<String> listenersWithFile(Configuration configuration) {
@@ -244,10 +269,11 @@ public final class AccessRules implements AccessControl {
 
     @Override
     public void permit(ClientIdentity client, Consumer<@Nullable Permissions> answer) {
-        if (service == null || !asksService(client)) {
+        HttpAclService current = service;
+        if (current == null || client.attributes().containsKey(ClientIdentity.ACL)) {
             answer.accept(permissions(client, suppliedRules(client), denials));
         } else {
-            service.find(
+            current.find(
                     client, found -> answer.accept(found == null ? null : permissions(client, found.rules(), denials)));
         }
     }
@@ -280,12 +306,17 @@ public final class AccessRules implements AccessControl {
             file.refreshWhenStable();
         }
         listeners.values().forEach(ListenerAcl::refresh);
+        HttpAclService current = service;
+        if (current != null) {
+            current.refresh();
+        }
     }
 
     @Override
     public void close() {
-        if (service != null) {
-            service.close();
+        HttpAclService current = service;
+        if (current != null) {
+            current.close();
         }
     }
 }

@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jose4j.json.JsonUtil;
 import org.jose4j.lang.JoseException;
@@ -26,6 +28,12 @@ final class HttpAclService {
     /** The sentinel result of a failed request. */
     private static final LookupResult UNKNOWN = new LookupResult(null);
 
+    private static final String SECTION = "access.http.";
+
+    /** The broker refuses a client after ten seconds without a result. */
+    private static final int PENDING_SECONDS_MAX = 10;
+
+    private final Map<String, String> settings;
     private final JsonService service;
     private final ResponseCache<ClientIdentity, LookupResult> cache;
     private boolean failing;
@@ -34,6 +42,7 @@ final class HttpAclService {
     record LookupResult(@Nullable RuleTree rules) {}
 
     HttpAclService(Configuration configuration) {
+        settings = configuration.section(SECTION);
         service = new JsonService(
                 "access.http",
                 HttpSettings.read(configuration, AccessKeys.HTTP),
@@ -104,6 +113,18 @@ final class HttpAclService {
         }
         failing = true;
         return UNKNOWN;
+    }
+
+    void refresh() {
+        service.refresh();
+    }
+
+    boolean hasSettingsOf(Configuration configuration) {
+        return settings.equals(configuration.section(SECTION));
+    }
+
+    void closeAfterPendingRequests() {
+        CompletableFuture.delayedExecutor(PENDING_SECONDS_MAX, TimeUnit.SECONDS).execute(this::close);
     }
 
     void close() {

@@ -17,6 +17,7 @@ public final class JsonService implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(JsonService.class);
 
     private final String section;
+    private final HttpSettings settings;
     private final HttpEndpoint endpoint;
     private final Map<String, String> headers = new HashMap<>();
     private final CircuitBreaker breaker;
@@ -39,6 +40,7 @@ public final class JsonService implements AutoCloseable {
      */
     public JsonService(String section, HttpSettings settings, int connections, Map<String, String> headers) {
         this.section = section;
+        this.settings = settings;
         this.endpoint = HttpEndpoint.open(settings, connections);
         this.breaker = new CircuitBreaker(section + ".url");
         this.headers.put("Content-Type", "application/json");
@@ -96,6 +98,11 @@ public final class JsonService implements AutoCloseable {
         }
         breaker.failed(reason, System.nanoTime());
         return failed.apply(ReasonCode.SERVER_UNAVAILABLE, reason);
+    }
+
+    /** Reloads the credential for the service. Blocks on disk I/O. */
+    public void refresh() {
+        settings.reloadAuthorization();
     }
 
     @Override

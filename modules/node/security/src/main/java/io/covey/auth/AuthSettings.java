@@ -2,8 +2,6 @@ package io.covey.auth;
 
 import io.covey.access.AccessControl;
 import io.covey.access.JsonService;
-import io.covey.auth.AuthenticatorChain.AnonymousAccess;
-import io.covey.auth.AuthenticatorChain.Policy;
 import io.covey.auth.http.HttpAuthProvider;
 import io.covey.auth.jwt.ClaimRule;
 import io.covey.auth.jwt.JwksKeySource;
@@ -11,9 +9,7 @@ import io.covey.auth.jwt.JwtAuthProvider;
 import io.covey.auth.jwt.JwtKeySource;
 import io.covey.auth.jwt.JwtKeys;
 import io.covey.auth.password.ClusterAccounts;
-import io.covey.auth.password.InMemoryAuthProvider;
 import io.covey.auth.password.PasswordFile;
-import io.covey.auth.password.PasswordFileAuthProvider;
 import io.covey.auth.provider.AuthProvider;
 import io.covey.auth.provider.AuthThreadPool;
 import io.covey.auth.provider.VerifiedPasswordCache;
@@ -34,7 +30,6 @@ import io.covey.outbound.JdbcSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -49,16 +44,16 @@ import org.slf4j.LoggerFactory;
 public final class AuthSettings {
     private static final Logger LOG = LoggerFactory.getLogger(AuthSettings.class);
 
-    private final Configuration configuration;
+    final Configuration configuration;
     private final Tenancy tenancy;
-    private final List<Method> chain;
-    private final boolean allowAnonymous;
-    private final List<ListenerAuthSettings> listeners;
-    private final Map<String, String> passwords;
-    private final Map<String, AuthProvider> plugins;
+    final List<Method> chain;
+    final boolean allowAnonymous;
+    final List<ListenerAuthSettings> listeners;
+    final Map<String, String> passwords;
+    final Map<String, AuthProvider> plugins;
 
     /** The providers in their default order, cheapest first. */
-    private enum Method {
+    enum Method {
         CERTIFICATE("listeners.<name>.certificate-identity: user-name"),
         SIGNATURE("auth.signature-file"),
         JWT("auth.jwt.key-file or auth.jwt.jwks-url"),
@@ -79,11 +74,14 @@ public final class AuthSettings {
     }
 
     private AuthSettings(
-            Configuration configuration, Map<String, String> passwords, Map<String, AuthProvider> plugins) {
+            Configuration configuration,
+            Map<String, String> passwords,
+            Map<String, AuthProvider> plugins,
+            Tenancy tenancy) {
         this.plugins = Map.copyOf(plugins);
         this.configuration = configuration;
         this.passwords = Map.copyOf(passwords);
-        this.tenancy = Tenancy.of(configuration);
+        this.tenancy = tenancy;
         this.chain = chain();
         boolean isDefault = "default".equals(configuration.source(AuthKeys.ALLOW_ANONYMOUS));
         this.allowAnonymous = configuration.get(AuthKeys.ALLOW_ANONYMOUS) && (passwords.isEmpty() || !isDefault);
@@ -130,10 +128,10 @@ public final class AuthSettings {
     /** Like {@link #of(Configuration, Map)}, with the authenticator of each plugin that has one, by its name. */
     public static AuthSettings of(
             Configuration configuration, Map<String, String> passwords, Map<String, AuthProvider> plugins) {
-        return new AuthSettings(configuration, passwords, plugins);
+        return new AuthSettings(configuration, passwords, plugins, Tenancy.of(configuration));
     }
 
-    private List<AuthProvider> pluginsIn(Key<List<String>> key) {
+    List<AuthProvider> pluginsIn(Key<List<String>> key) {
         List<AuthProvider> providers = new ArrayList<>();
         for (String name : configuration.get(key)) {
             AuthProvider provider = plugins.get(name);
@@ -207,7 +205,7 @@ public final class AuthSettings {
         return !configuration.text(key).isEmpty();
     }
 
-    private Set<String> listenersThatNameUsers() {
+    Set<String> listenersThatNameUsers() {
         return configuration.listeners().stream()
                 .map(Configuration.Listener::name)
                 .filter(name -> namesUsers(configuration.get(ListenerKeys.CERTIFICATE_IDENTITY.named(name))))
@@ -253,7 +251,7 @@ public final class AuthSettings {
         return has(AuthKeys.JWT_JWKS_URL) && claimRules().stream().noneMatch(ClaimRule::checksAudience);
     }
 
-    private HttpAuthProvider service() {
+    AuthProvider openService() {
         HttpAuthProvider.Dialect dialect = HttpAuthProvider.Dialect.valueOf(
                 configuration.get(AuthKeys.HTTP_REQUEST).toUpperCase(Locale.ROOT));
         boolean isWebhook = dialect == HttpAuthProvider.Dialect.VERNEMQ;
@@ -291,11 +289,11 @@ public final class AuthSettings {
         }
     }
 
-    private interface FileLoader<T> {
+    interface FileLoader<T> {
         T read() throws UnusableFileException;
     }
 
-    private <T> T opened(Key<String> key, FileLoader<T> reading) {
+    <T> T opened(Key<String> key, FileLoader<T> reading) {
         try {
             return reading.read();
         } catch (UnusableFileException error) {
@@ -311,94 +309,24 @@ public final class AuthSettings {
     /** Starts all providers, including that of the users who are stored in the cluster. */
     public AuthenticatorChain open(AccessControl access, VerifiedPasswordCache verified, ClusterAccounts accounts) {
         AuthThreadPool threads = new AuthThreadPool(passwordThreads(), configuration.get(AuthKeys.PASSWORD_WAITING));
-        if (acceptsAnyAudience()) {
-            LOG.warn("auth.jwt.jwks-url is set without an audience check: any token that the identity"
-                    + " provider signs, even for another application or tenant, authenticates a client; set"
-                    + " auth.jwt.audience and auth.jwt.issuer");
-        }
-        List<AuthProvider> methods = new ArrayList<>();
-        if (!passwords.isEmpty()) {
-            methods.add(new InMemoryAuthProvider(passwords));
-        }
-        Map<String, List<AuthProvider>> ownMethods = new HashMap<>();
+        AuthProviders.Shared shared = new AuthProviders.Shared(accounts, threads, verified);
         try {
-            for (ListenerAuthSettings listener : listeners) {
-                if (listener.hasOwnMethods()) {
-                    ownMethods.put(listener.name(), ownMethods(listener, accounts.deletionsOnly(), threads, verified));
-                } else if (!hasMethod() && !listener.allowsAnonymous(allowAnonymous)) {
-                    LOG.info(
-                            "only stored users can connect; listener={}; add them with `covey users add`",
-                            listener.name());
-                    ownMethods.put(
-                            listener.name(),
-                            List.of(PasswordFileAuthProvider.withoutFile(accounts, threads, verified, true)));
-                }
-            }
-            for (Method method : chain) {
-                methods.addAll(open(method, accounts, threads, verified, method == chain.get(chain.size() - 1)));
-            }
+            return new AuthenticatorChain(
+                    new AuthProviders(this, shared, null), configuration.get(AuthKeys.BIND_SESSIONS), tenancy, access);
         } catch (ConfigurationException invalid) { // an embedding program outlives the failed start
-            methods.forEach(AuthProvider::close);
             access.close();
             throw invalid;
         }
-        if (!chain.contains(Method.PASSWORD_FILE)) { // in the file's default position: before SQL, HTTP and plugins
-            int later = chain.stream()
-                    .dropWhile(method -> method.compareTo(Method.PASSWORD_FILE) < 0)
-                    .mapToInt(method -> method == Method.PLUGINS
-                            ? configuration.get(AuthKeys.PLUGINS).size()
-                            : 1)
-                    .sum();
-            methods.add(
-                    methods.size() - later, PasswordFileAuthProvider.withoutFile(accounts, threads, verified, false));
-        }
-        Policy nodeWide = new Policy(List.copyOf(methods), AnonymousAccess.of(allowAnonymous, hasMethod()), false);
-        return new AuthenticatorChain(
-                nodeWide,
-                policies(nodeWide, ownMethods),
-                accounts,
-                configuration.get(AuthKeys.BIND_SESSIONS),
-                tenancy,
-                access,
-                threads);
     }
 
-    private Map<String, Policy> policies(Policy nodeWide, Map<String, List<AuthProvider>> ownMethods) {
-        Map<String, Policy> policies = new HashMap<>();
-        for (ListenerAuthSettings listener : listeners) {
-            policies.put(
-                    listener.name(),
-                    new Policy(
-                            ownMethods.getOrDefault(listener.name(), nodeWide.methods()),
-                            AnonymousAccess.of(
-                                    listener.allowsAnonymous(allowAnonymous), hasMethod() || listener.hasOwnMethods()),
-                            listener.userNameIsClientId()));
-        }
-        return policies;
+    /** Reads and validates the settings of a reloaded configuration, for the same users, plugins and tenants. */
+    AuthSettings reloaded(Configuration now) {
+        return new AuthSettings(now, passwords, plugins, tenancy);
     }
 
     /** Returns whether a node-wide authentication method is configured. */
-    private boolean hasMethod() {
+    boolean hasMethod() {
         return !chain.isEmpty() || !passwords.isEmpty();
-    }
-
-    /** Opens the providers that replace the node-wide ones on a listener with its own password file or plugins. */
-    private List<AuthProvider> ownMethods(
-            ListenerAuthSettings listener,
-            ClusterAccounts accounts,
-            AuthThreadPool threads,
-            VerifiedPasswordCache verified) {
-        Key<String> key = listener.passwordFile();
-        List<AuthProvider> last = pluginsIn(listener.plugins());
-        List<AuthProvider> methods = new ArrayList<>();
-        methods.add(new CertificateAuthProvider(listenersThatNameUsers()));
-        if (listener.hasPasswordFile()) {
-            // The cache can be shared, because an entry holds only for the hash that the password has matched.
-            methods.add(opened(
-                    key, () -> PasswordFileAuthProvider.open(path(key), accounts, threads, verified, last.isEmpty())));
-        }
-        methods.addAll(last);
-        return List.copyOf(methods);
     }
 
     private int passwordThreads() {
@@ -406,37 +334,30 @@ public final class AuthSettings {
         return requested > 0 ? requested : Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
     }
 
-    private List<AuthProvider> open(
-            Method method,
-            ClusterAccounts accounts,
-            AuthThreadPool threads,
-            VerifiedPasswordCache verified,
-            boolean isLast) {
-        return switch (method) {
-            case CERTIFICATE -> List.of(new CertificateAuthProvider(listenersThatNameUsers()));
-            case SIGNATURE ->
-                List.of(opened(
-                        AuthKeys.SIGNATURE_FILE, () -> SignatureAuthProvider.open(path(AuthKeys.SIGNATURE_FILE))));
-            case JWT -> List.of(new JwtAuthProvider(keys(), tokenSettings(), threads));
-            case PASSWORD_FILE ->
-                List.of(opened(
-                        AuthKeys.PASSWORD_FILE,
-                        () -> PasswordFileAuthProvider.open(
-                                path(AuthKeys.PASSWORD_FILE), accounts, threads, verified, isLast)));
-            case SQL ->
-                List.of(new SqlAuthProvider(
-                        new Database(JdbcSettings.read(configuration)),
-                        verified,
-                        new SqlAuthProvider.Settings(
-                                SqlQuery.of(configuration, AuthKeys.SQL_QUERY),
-                                rulesQuery(),
-                                configuration.get(AuthKeys.SQL_CONNECTIONS),
-                                passwordThreads(),
-                                configuration.seconds(AuthKeys.SQL_CACHE),
-                                isLast)));
-            case HTTP -> List.of(service());
-            case PLUGINS -> pluginsIn(AuthKeys.PLUGINS);
-        };
+    AuthProvider openSignatures() {
+        return opened(AuthKeys.SIGNATURE_FILE, () -> SignatureAuthProvider.open(path(AuthKeys.SIGNATURE_FILE)));
+    }
+
+    AuthProvider openTokens(AuthThreadPool threads) {
+        if (acceptsAnyAudience()) {
+            LOG.warn("auth.jwt.jwks-url is set without an audience check: any token that the identity"
+                    + " provider signs, even for another application or tenant, authenticates a client; set"
+                    + " auth.jwt.audience and auth.jwt.issuer");
+        }
+        return new JwtAuthProvider(keys(), tokenSettings(), threads);
+    }
+
+    AuthProvider openDatabase(VerifiedPasswordCache verified, boolean isLast) {
+        return new SqlAuthProvider(
+                new Database(JdbcSettings.read(configuration)),
+                verified,
+                new SqlAuthProvider.Settings(
+                        SqlQuery.of(configuration, AuthKeys.SQL_QUERY),
+                        rulesQuery(),
+                        configuration.get(AuthKeys.SQL_CONNECTIONS),
+                        passwordThreads(),
+                        configuration.seconds(AuthKeys.SQL_CACHE),
+                        isLast));
     }
 
     private JwtKeySource keys() {
@@ -445,7 +366,7 @@ public final class AuthSettings {
                 : opened(AuthKeys.JWT_KEY_FILE, () -> JwtKeySource.file(path(AuthKeys.JWT_KEY_FILE)));
     }
 
-    private Path path(Key<String> key) {
+    Path path(Key<String> key) {
         return Path.of(configuration.text(key));
     }
 }

@@ -11,23 +11,27 @@ import io.covey.auth.provider.AuthProvider;
 import io.covey.auth.provider.AuthRequest;
 import io.covey.auth.provider.AuthResult;
 import io.covey.auth.provider.AuthThreadPool;
-import io.covey.auth.provider.VerifiedPasswordCache;
 import io.covey.broker.spi.Authenticator;
 import io.covey.broker.spi.EnhancedAuthentication;
 import io.covey.broker.spi.Peer;
+import io.covey.config.AuthKeys;
 import io.covey.config.Configuration;
-import io.covey.config.UnusableFileException;
+import io.covey.config.ConfigurationException;
+import io.covey.config.ConfigurationLoader;
+import io.covey.config.ManagementKeys;
 import io.covey.connection.spi.AuthenticationStep;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.Connect;
+import io.covey.reload.PreparedChange;
 import java.nio.file.Path;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -42,11 +46,13 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AuthenticatorChain.class);
     private static final int REFRESH_SECONDS = 1;
 
-    private final Policy nodeWide;
-    private final Map<String, Policy> listeners;
+    /** The broker refuses a client after ten seconds without a result, so a replaced backend is unused after that. */
+    private static final int RETIRE_SECONDS = 10;
 
-    /** The providers of all policies, each once. */
-    private final List<AuthProvider> providers;
+    private volatile AuthProviders providers;
+
+    /** Counts the replacements of providers. */
+    private final AtomicInteger generation = new AtomicInteger();
 
     private final ClusterAccounts accounts;
     private final Tenancy tenancy;
@@ -70,6 +76,10 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
             }
             return hasMethod ? WITHOUT_CREDENTIALS : ALL;
         }
+
+        boolean admits(boolean hasNoCredentials) {
+            return this == ALL || (this == WITHOUT_CREDENTIALS && hasNoCredentials);
+        }
     }
 
     /**
@@ -81,31 +91,16 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
     record Policy(List<AuthProvider> methods, AnonymousAccess anonymous, boolean userNameIsClientId) {}
 
     /**
-     * @param nodeWide the policy for a connection whose listener is not in {@code listeners}
-     * @param listeners the policy of each listener, by name
+     * @param providers {@link #close} also shuts down their thread pool
      * @param bindsSessions whether a session can only be opened by the user who created it
-     * @param threads the providers' thread pool, which {@link #close} shuts down
      */
-    AuthenticatorChain(
-            Policy nodeWide,
-            Map<String, Policy> listeners,
-            ClusterAccounts accounts,
-            boolean bindsSessions,
-            Tenancy tenancy,
-            AccessControl access,
-            AuthThreadPool threads) {
+    AuthenticatorChain(AuthProviders providers, boolean bindsSessions, Tenancy tenancy, AccessControl access) {
+        this.providers = providers;
         this.tenancy = tenancy;
-        this.nodeWide = nodeWide;
-        this.listeners = Map.copyOf(listeners);
-        this.providers = Stream.concat(Stream.of(nodeWide), listeners.values().stream())
-                .flatMap(policy -> policy.methods().stream())
-                .distinct()
-                .toList();
-        this.accounts = accounts;
-        boolean isOpen = listenerPolicies().stream().allMatch(policy -> policy.anonymous() == AnonymousAccess.ALL);
-        this.admission = new ClientAdmission(accounts, tenancy, access, bindsSessions, isOpen);
+        this.accounts = providers.shared.accounts();
+        this.admission = new ClientAdmission(accounts, tenancy, access, bindsSessions, () -> this.providers);
         this.access = access;
-        this.threads = threads;
+        this.threads = providers.shared.threads();
         refreshLater();
     }
 
@@ -113,20 +108,15 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
      * Creates a chain that accepts only the users of a password file, without ACLs.
      *
      * @param waitingMax how many passwords may be queued for verification
-     * @throws UnusableFileException if the file cannot be used
+     * @throws ConfigurationException if the file cannot be used
      */
-    public static AuthenticatorChain ofUsers(Path passwordFile, int waitingMax) throws UnusableFileException {
-        AuthThreadPool threads = new AuthThreadPool(1, waitingMax);
-        AuthProvider users = PasswordFileAuthProvider.open(
-                passwordFile, ClusterAccounts.NONE, threads, new VerifiedPasswordCache(), true);
-        return new AuthenticatorChain(
-                new Policy(List.of(users), AnonymousAccess.NONE, false),
-                Map.of(),
-                ClusterAccounts.NONE,
-                false,
-                Tenancy.off(),
-                AccessControl.OPEN,
-                threads);
+    public static AuthenticatorChain ofUsers(Path passwordFile, int waitingMax) {
+        Map<String, String> keys = Map.of(
+                AuthKeys.PASSWORD_FILE.name(), passwordFile.toString(),
+                AuthKeys.PASSWORD_THREADS.name(), "1",
+                AuthKeys.PASSWORD_WAITING.name(), Integer.toString(waitingMax));
+        return AuthSettings.of(ConfigurationLoader.load(keys, ManagementKeys.USERS_FILE.name()))
+                .open(AccessControl.OPEN);
     }
 
     @Override
@@ -134,7 +124,7 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
         AuthRequest client = new AuthRequest(connect, peer, tenancy.ofListener(peer.listener()));
         String ban = accounts.ban(client.clientId(), client.userName(), client.host());
         if (ban == null) {
-            ask(0, client, answer);
+            ask(0, client, policy(client), answer);
         } else {
             answer.accept(AuthenticationStep.refused(ReasonCode.BANNED, ban)); // before any costly verification
         }
@@ -155,52 +145,52 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
     }
 
     private Policy policy(AuthRequest client) {
-        return listeners.getOrDefault(client.peer().listener(), nodeWide);
+        return providers.policy(client.peer().listener());
     }
 
-    private void ask(int next, AuthRequest client, Consumer<AuthenticationStep> answer) {
-        List<AuthProvider> methods = policy(client).methods();
+    /** Keeps to one policy, because a reload in between could make it skip a method. */
+    private void ask(int next, AuthRequest client, Policy policy, Consumer<AuthenticationStep> answer) {
+        List<AuthProvider> methods = policy.methods();
         if (next == methods.size()) {
-            admission.decide(AuthExchange.Reply.end(ofNobody(client)), null, client, policy(client), answer);
+            admission.decide(AuthExchange.Reply.end(ofNobody(client, policy)), null, client, policy, answer);
             return;
         }
         methods.get(next).check(client, verdict -> {
             if (verdict instanceof AuthResult.Unknown) {
-                ask(next + 1, client, answer);
+                ask(next + 1, client, policy, answer);
             } else {
-                admission.decide(AuthExchange.Reply.end(verdict), methods.get(next), client, policy(client), answer);
+                admission.decide(AuthExchange.Reply.end(verdict), methods.get(next), client, policy, answer);
             }
         });
     }
 
     /** Returns the result for a client that no provider knows. */
-    private AuthResult ofNobody(AuthRequest client) {
-        AnonymousAccess anonymous = policy(client).anonymous();
-        if (client.isAnonymous()) {
-            return anonymous != AnonymousAccess.NONE
-                    ? AuthResult.accepted(null)
-                    : AuthResult.refused(ReasonCode.NOT_AUTHORIZED);
+    private AuthResult ofNobody(AuthRequest client, Policy policy) {
+        String listener = client.peer().listener();
+        boolean isAnonymous = client.isAnonymous();
+        if (!policy.anonymous().admits(isAnonymous)) {
+            return isAnonymous ? AuthResult.refused(ReasonCode.NOT_AUTHORIZED) : AuthResult.refused("");
         }
-        return anonymous == AnonymousAccess.ALL ? AuthResult.accepted(null) : AuthResult.refused("");
+        return AuthResult.accepted(
+                null,
+                () -> providers.policy(listener).anonymous().admits(isAnonymous)
+                        ? null
+                        : "the listener now requires authentication");
     }
 
     /** Returns whether a client can connect to any listener without credentials. */
     public boolean allowsAnonymous() {
-        return listenerPolicies().stream().anyMatch(policy -> policy.anonymous() != AnonymousAccess.NONE);
-    }
-
-    private Collection<Policy> listenerPolicies() {
-        return listeners.isEmpty() ? List.of(nodeWide) : listeners.values();
+        return providers.listenerPolicies().stream().anyMatch(policy -> policy.anonymous() != AnonymousAccess.NONE);
     }
 
     /** Returns whether a client can connect to a listener without credentials. */
     public boolean allowsAnonymous(String listener) {
-        return listeners.getOrDefault(listener, nodeWide).anonymous() != AnonymousAccess.NONE;
+        return providers.policy(listener).anonymous() != AnonymousAccess.NONE;
     }
 
     /** Returns the names of a listener's authentication methods, in the order in which they are tried. */
     public List<String> methods(String listener) {
-        return listeners.getOrDefault(listener, nodeWide).methods().stream()
+        return providers.policy(listener).methods().stream()
                 .flatMap(method -> method instanceof PasswordFileAuthProvider passwords
                         ? passwords.names().stream()
                         : Stream.of(method.name()))
@@ -209,7 +199,7 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
 
     /** Returns the names of the node-wide methods that are not asked about a user who has a stored password. */
     public List<String> methodsAfterStoredUsers() {
-        return nodeWide.methods().stream()
+        return providers.nodeWide.methods().stream()
                 .dropWhile(method -> !(method instanceof PasswordFileAuthProvider))
                 .skip(1)
                 .map(AuthProvider::name)
@@ -218,17 +208,17 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
 
     /** Returns the users of the node-wide password file, which are none if no file is configured. */
     public PasswordFile passwordFile() {
-        return passwordFile(nodeWide);
+        return passwordFile(providers.nodeWide);
     }
 
     /** Returns the users of the password file that a listener uses. */
     public PasswordFile passwordFile(String listener) {
-        return passwordFile(listeners.getOrDefault(listener, nodeWide));
+        return passwordFile(providers.policy(listener));
     }
 
     /** Returns whether a user can authenticate without a stored password or a password file, such as by certificate. */
     public boolean hasExternalUsers() {
-        return nodeWide.methods().stream().anyMatch(method -> !(method instanceof PasswordFileAuthProvider));
+        return providers.nodeWide.methods().stream().anyMatch(method -> !(method instanceof PasswordFileAuthProvider));
     }
 
     private static PasswordFile passwordFile(Policy policy) {
@@ -274,14 +264,15 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
                 TimeUnit.SECONDS);
     }
 
-    /** Returns a number that grows whenever credentials may have been revoked. */
+    /** Returns a number that changes whenever credentials may have been revoked. */
     public int revision() {
-        return providers.stream().mapToInt(AuthProvider::revision).sum() + tenancy.revision();
+        int ofFiles = providers.all().stream().mapToInt(AuthProvider::revision).sum();
+        return Objects.hash(generation.get(), ofFiles + tenancy.revision());
     }
 
     /** Reloads changed files. Thread-safe. */
     public void refresh() {
-        providers.forEach(AuthProvider::refresh);
+        providers.all().forEach(AuthProvider::refresh);
         access.refresh();
     }
 
@@ -290,11 +281,59 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
         access.change(configuration);
     }
 
+    /** Returns the configuration that the active methods were read from. */
+    public Configuration configuration() {
+        return providers.settings.configuration;
+    }
+
+    /**
+     * Opens the methods, listener ACLs and authorization service of a reloaded configuration. Connected clients stay,
+     * unless their password is gone or they may no longer be anonymous. Blocks on disk I/O.
+     *
+     * @throws ConfigurationException if a setting or a file is invalid
+     */
+    public PreparedChange prepare(Configuration now) {
+        AuthProviders before = providers;
+        if (Stream.of("auth.", "listeners.", "access.http.")
+                .allMatch(keys -> now.section(keys).equals(configuration().section(keys)))) {
+            return PreparedChange.NONE;
+        }
+        PreparedChange tenants = tenancy.prepareListeners(now);
+        AuthProviders next = new AuthProviders(before.settings.reloaded(now), before.shared, before);
+        PreparedChange methods = PreparedChange.of(() -> use(next), () -> next.closeBackendsExceptOf(before));
+        try {
+            return PreparedChange.all(List.of(access.prepareSources(now), tenants, methods));
+        } catch (ConfigurationException invalid) {
+            methods.discard();
+            throw invalid;
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // closing a provider does not fail
+    private void use(AuthProviders next) {
+        AuthProviders before = providers;
+        next.succeed(before);
+        providers = next;
+        generation.incrementAndGet();
+        LOG.info("authentication settings reloaded");
+        CompletableFuture.runAsync(
+                () -> {
+                    before.closeBackendsExceptOf(next);
+                    generation.incrementAndGet(); // for the clients that the previous methods have accepted meanwhile
+                },
+                CompletableFuture.delayedExecutor(RETIRE_SECONDS, TimeUnit.SECONDS));
+    }
+
+    /** Validates the files of the active methods. Throws a {@link ConfigurationException}. */
+    public void checkFiles() {
+        providers.settings.check();
+    }
+
     /** Stops all threads. Waiting clients get no result. */
     @Override
     public void close() {
         refresher.shutdownNow();
-        providers.forEach(AuthProvider::close);
+        providers.all().forEach(AuthProvider::close);
         access.close();
         threads.close();
     }

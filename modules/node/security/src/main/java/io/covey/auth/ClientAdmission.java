@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Completes a provider's result with the client's tenant, stored user, bans and permissions. Thread-safe. */
@@ -31,7 +32,7 @@ final class ClientAdmission {
     private final Tenancy tenancy;
     private final AccessControl access;
     private final boolean bindsSessions;
-    private final boolean isOpen;
+    private final Supplier<AuthProviders> providers;
 
     /**
      * An authenticated client.
@@ -54,14 +55,17 @@ final class ClientAdmission {
             AuthRequest client,
             Policy policy) {}
 
-    /** @param isOpen whether no listener has an authentication method */
     ClientAdmission(
-            ClusterAccounts accounts, Tenancy tenancy, AccessControl access, boolean bindsSessions, boolean isOpen) {
+            ClusterAccounts accounts,
+            Tenancy tenancy,
+            AccessControl access,
+            boolean bindsSessions,
+            Supplier<AuthProviders> providers) {
         this.accounts = accounts;
         this.tenancy = tenancy;
         this.access = access;
         this.bindsSessions = bindsSessions;
-        this.isOpen = isOpen;
+        this.providers = providers;
     }
 
     /** @param provider the one that has decided, or null if none knows the client */
@@ -104,7 +108,7 @@ final class ClientAdmission {
     private void conclude(
             Attempt attempt, Tenancy.Assignment assigned, Verified verified, Consumer<AuthenticationStep> answer) {
         AuthProvider provider = attempt.provider;
-        Identity identity = provider == null && isOpen
+        Identity identity = provider == null && providers.get().isOpen()
                 ? ReportedIdentity.unchecked(verified.subject, attempt.client)
                 : ReportedIdentity.verified(
                         verified.subject,

@@ -8,6 +8,7 @@ import io.covey.config.ListenerKeys;
 import io.covey.config.TenantKeys;
 import io.covey.protocol.pacing.LogThrottle;
 import io.covey.protocol.topic.Namespace;
+import io.covey.reload.PreparedChange;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,10 +36,10 @@ public final class Tenancy {
 
     private final LogThrottle fallbackLog = new LogThrottle(TimeUnit.MINUTES.toNanos(1));
     private final AtomicLong fallbacks = new AtomicLong();
-    private final Set<String> membersOnly;
     private final String attribute;
     private final boolean required;
-    private final Map<String, Namespace> listeners;
+    private final boolean isEnabled;
+    private volatile Listeners listeners;
     private final AtomicInteger revision = new AtomicInteger();
     private volatile Reloadable active = new Reloadable(Set.of(), Set.of());
 
@@ -53,20 +54,36 @@ public final class Tenancy {
         }
     }
 
-    private Tenancy(String attribute, boolean required, Map<String, Namespace> listeners, Set<String> membersOnly) {
-        this.membersOnly = Set.copyOf(membersOnly);
+    /** The fixed tenants by listener name, and the listeners that accept only the members of theirs. */
+    private record Listeners(Map<String, Namespace> tenants, Set<String> membersOnly) {}
+
+    private Tenancy(String attribute, boolean required, Listeners listeners) {
         this.attribute = attribute;
         this.required = required;
-        this.listeners = Map.copyOf(listeners);
-    }
-
-    /** Returns the tenancy of a broker without tenants. */
-    static Tenancy off() {
-        return new Tenancy("", false, Map.of(), Set.of());
+        this.listeners = listeners;
+        this.isEnabled = !attribute.isEmpty() || !listeners.tenants.isEmpty();
     }
 
     /** Reads and validates the settings. */
     static Tenancy of(Configuration configuration) {
+        Tenancy tenancy = new Tenancy(
+                configuration.get(TenantKeys.ATTRIBUTE),
+                configuration.get(TenantKeys.REQUIRED),
+                listenersOf(configuration));
+        if (!tenancy.isEnabled()) {
+            rejectIneffectiveKeys(configuration);
+        }
+        tenancy.change(configuration);
+        return tenancy;
+    }
+
+    /** Validates the tenants of the listeners, and returns the change that applies them. */
+    PreparedChange prepareListeners(Configuration now) {
+        Listeners changed = listenersOf(now);
+        return () -> listeners = changed;
+    }
+
+    private static Listeners listenersOf(Configuration configuration) {
         Map<String, Namespace> listeners = new HashMap<>();
         Set<String> membersOnly = new HashSet<>();
         for (Configuration.Listener listener : configuration.listeners()) {
@@ -85,16 +102,7 @@ public final class Tenancy {
                 throw configuration.notAllowed(key, tenant, Namespace.NAME_SYNTAX);
             }
         }
-        Tenancy tenancy = new Tenancy(
-                configuration.get(TenantKeys.ATTRIBUTE),
-                configuration.get(TenantKeys.REQUIRED),
-                listeners,
-                membersOnly);
-        if (!tenancy.isEnabled()) {
-            rejectIneffectiveKeys(configuration);
-        }
-        tenancy.change(configuration);
-        return tenancy;
+        return new Listeners(Map.copyOf(listeners), Set.copyOf(membersOnly));
     }
 
     private static void rejectIneffectiveKeys(Configuration configuration) {
@@ -128,7 +136,7 @@ public final class Tenancy {
 
     /** Returns whether clients can have a tenant. */
     public boolean isEnabled() {
-        return !attribute.isEmpty() || !listeners.isEmpty();
+        return isEnabled;
     }
 
     /** Returns a number that grows whenever {@link #revocation} may have changed. */
@@ -138,7 +146,7 @@ public final class Tenancy {
 
     /** Returns the fixed tenant of a listener, or the global namespace. */
     Namespace ofListener(String listener) {
-        return listeners.getOrDefault(listener, Namespace.GLOBAL);
+        return listeners.tenants.getOrDefault(listener, Namespace.GLOBAL);
     }
 
     /**
@@ -173,7 +181,7 @@ public final class Tenancy {
         if (stored != null) {
             named.put("the stored user", stored);
         }
-        if (membersOnly.contains(listener) && named.size() == 1) {
+        if (listeners.membersOnly.contains(listener) && named.size() == 1) {
             return Assignment.refused("the listener accepts only members of the tenant "
                     + ofListener(listener).tenant());
         }

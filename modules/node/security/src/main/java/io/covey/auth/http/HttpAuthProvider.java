@@ -164,6 +164,11 @@ public final class HttpAuthProvider implements AuthProvider {
     }
 
     @Override
+    public void refresh() {
+        service.refresh();
+    }
+
+    @Override
     public void close() {
         service.close();
     }

@@ -273,7 +273,7 @@ public final class CodeFlow {
 
     private TokenRequest tokenRequest(OIDCProviderMetadata metadata, AuthorizationGrant grant) {
         URI endpoint = metadata.getTokenEndpointURI();
-        String secret = settings.configuration.text(OidcKeys.CLIENT_SECRET);
+        String secret = settings.clientSecret.text();
         if (secret.isEmpty()) {
             return new TokenRequest.Builder(endpoint, client(), grant).build();
         }

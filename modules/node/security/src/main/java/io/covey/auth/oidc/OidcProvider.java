@@ -85,6 +85,7 @@ public final class OidcProvider implements AutoCloseable {
             LOG.debug("waiting for the key for dashboard sessions");
         }
         readCredentials();
+        settings.clientSecret.refresh();
         var unused = keys().thenAccept(JwksKeySource::refresh); // the discovery and the key source log their failures
     }
 

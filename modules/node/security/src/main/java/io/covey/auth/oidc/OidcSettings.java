@@ -7,6 +7,7 @@ import io.covey.config.HttpKeys;
 import io.covey.config.Key;
 import io.covey.config.ManagementKeys;
 import io.covey.config.OidcKeys;
+import io.covey.config.Secret;
 import io.covey.config.TextFile;
 import io.covey.outbound.HttpSettings;
 import java.io.IOException;
@@ -37,10 +38,12 @@ public final class OidcSettings {
 
     final Configuration configuration;
     final String issuer;
+    final Secret clientSecret;
 
     private OidcSettings(Configuration configuration) {
         this.configuration = configuration;
         this.issuer = configuration.get(OidcKeys.ISSUER);
+        this.clientSecret = configuration.get(OidcKeys.CLIENT_SECRET);
         require(OidcKeys.AUDIENCE, "the value of the claim aud, or tokens for other applications would be accepted");
         require(OidcKeys.ROLE_CLAIM, "the name of a claim such as groups; there is no default role");
         if (ROLES.stream().allMatch(role -> configuration.get(role.getValue()).isEmpty())) {

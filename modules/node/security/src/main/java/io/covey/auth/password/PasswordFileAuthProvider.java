@@ -38,12 +38,16 @@ public final class PasswordFileAuthProvider implements AuthProvider {
     private static final Users NO_FILE =
             new Users(PasswordFile.empty(), "$2b$" + PasswordHash.COST + "$" + ".".repeat(53), false);
 
+    private final @Nullable Path path;
     private final @Nullable WatchedFile<Users> file;
     private final ClusterAccounts accounts;
     private final AuthThreadPool threads;
     private final boolean isLast;
     private final VerifiedPasswordCache verified;
     private final SecretMac saltsOfUnknown = new SecretMac();
+
+    /** The provider that has replaced this one in a reload. It decides whether this one's clients may stay. */
+    private volatile @Nullable PasswordFileAuthProvider successor;
 
     /** The current users, and their slowest hash, against which the passwords of unknown users are verified. */
     private record Users(PasswordFile file, String slowest, boolean hasScram) {
@@ -60,11 +64,13 @@ public final class PasswordFileAuthProvider implements AuthProvider {
     }
 
     private PasswordFileAuthProvider(
+            @Nullable Path path,
             @Nullable WatchedFile<Users> file,
             ClusterAccounts accounts,
             AuthThreadPool threads,
             VerifiedPasswordCache verified,
             boolean isLast) {
+        this.path = path;
         this.file = file;
         this.accounts = accounts;
         this.threads = threads;
@@ -82,6 +88,7 @@ public final class PasswordFileAuthProvider implements AuthProvider {
             Path path, ClusterAccounts accounts, AuthThreadPool threads, VerifiedPasswordCache verified, boolean isLast)
             throws UnusableFileException {
         return new PasswordFileAuthProvider(
+                path,
                 WatchedFile.open(path, "password file", PasswordFile.BYTES_MAX, Users::parse),
                 accounts,
                 threads,
@@ -92,7 +99,32 @@ public final class PasswordFileAuthProvider implements AuthProvider {
     /** Creates the provider of a node without a password file.  */
     public static PasswordFileAuthProvider withoutFile(
             ClusterAccounts accounts, AuthThreadPool threads, VerifiedPasswordCache verified, boolean isLast) {
-        return new PasswordFileAuthProvider(null, accounts, threads, verified, isLast);
+        return new PasswordFileAuthProvider(null, null, accounts, threads, verified, isLast);
+    }
+
+    /** Returns whether this provider watches the given file. */
+    public boolean watches(Path other) {
+        return other.equals(path);
+    }
+
+    /** Returns a provider for another position in the chain. It shares the file, which may have a million users. */
+    public PasswordFileAuthProvider moved(boolean isLastNow) {
+        return isLastNow == isLast
+                ? this
+                : new PasswordFileAuthProvider(path, file, accounts, threads, verified, isLastNow);
+    }
+
+    /** Keeps this provider's clients connected for as long as the other provider has their users and hashes. */
+    public void replaceWith(PasswordFileAuthProvider other) {
+        successor = other;
+    }
+
+    private PasswordFileAuthProvider latest() {
+        PasswordFileAuthProvider latest = this;
+        for (PasswordFileAuthProvider next = successor; next != null; next = next.successor) {
+            latest = next;
+        }
+        return latest;
     }
 
     private Users users() {
@@ -181,7 +213,7 @@ public final class PasswordFileAuthProvider implements AuthProvider {
         Map<String, String> attributes =
                 accounts.rules(name) == null ? Map.of() : Map.of(ClientIdentity.ACL, ClientIdentity.EMPTY_ACL);
         return new AuthResult.Accepted(name, attributes, AuthenticationStep.NO_EXPIRY, () -> {
-            String current = hashOf(name);
+            String current = latest().hashOf(name);
             if (current == null) {
                 return DELETED;
             }

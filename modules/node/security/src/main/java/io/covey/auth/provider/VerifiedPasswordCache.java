@@ -27,7 +27,7 @@ public final class VerifiedPasswordCache {
 
     private static final long ENTRIES_MAX = Runtime.getRuntime().maxMemory() / HEAP_SHARE / ENTRY_BYTES;
 
-    private final List<SecretMac> macs;
+    private volatile List<SecretMac> macs;
     private final boolean isShared;
     private final long youngMax;
     private final BlockingQueue<Entry> unreported = new ArrayBlockingQueue<>(TOLD_MAX);
@@ -66,6 +66,11 @@ public final class VerifiedPasswordCache {
         return new VerifiedPasswordCache(keys, entriesMax);
     }
 
+    /** Replaces the keys of a shared cache, during a rotation of the cluster secret. See {@link #of(List)}. */
+    public void useKeys(List<byte[]> keys) {
+        macs = keys.stream().map(SecretMac::new).toList();
+    }
+
     /** Returns whether other nodes can use this cache's entries. */
     public boolean areShared() {
         return isShared;
@@ -73,10 +78,11 @@ public final class VerifiedPasswordCache {
 
     /** Returns whether this password is cached as matching this hash. */
     public boolean isKnown(byte[] password, String hash) {
-        if (isCached(entry(macs.get(0), password, hash))) {
+        List<SecretMac> current = macs;
+        if (isCached(entry(current.get(0), password, hash))) {
             return true;
         }
-        boolean byFormerKey = macs.size() > 1 && isCached(entry(macs.get(1), password, hash));
+        boolean byFormerKey = current.size() > 1 && isCached(entry(current.get(1), password, hash));
         if (byFormerKey) {
             add(password, hash); // nodes that join later do not have the previous key
         }

@@ -25,6 +25,7 @@ public final class SignatureAuthProvider implements AuthProvider {
     private static final String END_OF_GROUP = "@@@";
 
     private final WatchedFile<SignatureKeys> keys;
+    private volatile boolean isClosed;
 
     private SignatureAuthProvider(WatchedFile<SignatureKeys> keys) {
         this.keys = keys;
@@ -49,7 +50,7 @@ public final class SignatureAuthProvider implements AuthProvider {
         } else if (isSigned(client, secret)) {
             answer.accept(AuthResult.accepted(
                     accessKey,
-                    () -> secret.equals(keys.content().secretOf(accessKey))
+                    () -> !isClosed && secret.equals(keys.content().secretOf(accessKey))
                             ? null
                             : "the client's access key was deleted or changed"));
         } else {
@@ -93,5 +94,11 @@ public final class SignatureAuthProvider implements AuthProvider {
     @Override
     public int revision() {
         return keys.revision();
+    }
+
+    /** Revokes the credentials of this provider's clients, since nothing watches their keys any more. */
+    @Override
+    public void close() {
+        isClosed = true;
     }
 }

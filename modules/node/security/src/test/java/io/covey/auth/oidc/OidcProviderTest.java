@@ -10,12 +10,16 @@ import io.covey.config.ConfigurationLoader;
 import io.vertx.core.json.JsonObject;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jose4j.jwk.EcJwkGenerator;
 import org.jose4j.jwk.JsonWebKeySet;
@@ -145,6 +149,34 @@ class OidcProviderTest {
         provider = new OidcProvider(settings("role-claim=" + roleClaim), () -> "");
 
         assertThat(outcome(unsigned(claims))).startsWith(expected);
+    }
+
+    @Test
+    void theTokenRequestHasTheCurrentClientSecret() throws Exception {
+        server.removeContext("/.well-known/openid-configuration");
+        serve(
+                "/.well-known/openid-configuration",
+                JsonObject.of("issuer", issuer, "jwks_uri", issuer + "/keys", "token_endpoint", issuer + "/token")
+                        .put("authorization_endpoint", issuer + "/login")
+                        .put("subject_types_supported", List.of("public"))
+                        .put("response_types_supported", List.of("code"))
+                        .encode());
+        CompletableFuture<String> sent = new CompletableFuture<>();
+        server.createContext("/token", exchange -> {
+            sent.complete(exchange.getRequestHeaders().getFirst("Authorization"));
+            exchange.sendResponseHeaders(503, -1);
+        });
+        Path file = Files.writeString(directory.resolve("secret"), "first");
+        provider = new OidcProvider(settings("client-id=covey", "client-secret-file=" + file), () -> "");
+
+        Files.writeString(file, "second");
+        provider.refresh();
+
+        assertThat(new CodeFlow(provider)
+                        .finish(CodeFlow.Attempt.create(), "code", URI.create("http://localhost/auth/callback")))
+                .failsWithin(Duration.ofSeconds(30));
+        assertThat(sent)
+                .isCompletedWithValue("Basic " + Base64.getEncoder().encodeToString("covey:second".getBytes(UTF_8)));
     }
 
     @Test
