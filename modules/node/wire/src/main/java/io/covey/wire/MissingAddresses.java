@@ -38,7 +38,7 @@ final class MissingAddresses {
     }
 
     private synchronized void attempt(ListenerFailure before, Supplier<Future<Void>> bind) {
-        if (stopped) {
+        if (stopped || !reasons.containsKey(key(before))) {
             return;
         }
         Future<Void> attempt = bind.get()
@@ -57,6 +57,14 @@ final class MissingAddresses {
     /** Returns the reasons by {@code listener=host:port}. */
     Map<String, String> reasons() {
         return reasons;
+    }
+
+    /** Stops retrying the addresses of one listener; the result completes when no attempt is running. */
+    synchronized Future<?> forget(String listener) {
+        return attempts.transform(done -> {
+            reasons.keySet().removeIf(key -> key.startsWith(listener + "="));
+            return Future.succeededFuture();
+        });
     }
 
     /** Stops retrying; the result completes when no attempt is running. */

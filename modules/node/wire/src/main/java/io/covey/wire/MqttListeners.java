@@ -18,11 +18,13 @@ import io.vertx.mqtt.MqttServerOptions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -48,8 +50,10 @@ public final class MqttListeners {
 
     private final @Nullable MissingAddresses missing;
 
+    private boolean isClosed;
+
     private MqttListeners(Map<String, Listener> listeners, @Nullable MissingAddresses missing) {
-        this.listeners = Map.copyOf(listeners);
+        this.listeners = new ConcurrentHashMap<>(listeners);
         this.missing = missing;
     }
 
@@ -256,6 +260,45 @@ public final class MqttListeners {
         return options;
     }
 
+    /**
+     * Opens a further listener, or fails with a {@link ListenerFailure}. Do not call this on an event loop. After
+     * {@link #close}, the listener is closed again.
+     */
+    public Future<Void> add(
+            VertxEventLoops loops, ListenerSettings settings, ConnectionAcceptor acceptor, ConnectionGate gate) {
+        PipelineInitializer takeover = new PipelineInitializer(settings, acceptor, gate, loops.eventLoops());
+        try {
+            prepareSocket(loops, settings.socket());
+        } catch (IOException failure) {
+            return Future.failedFuture(
+                    new ListenerFailure(settings, settings.hosts().get(0), failure));
+        }
+        return open(loops, takeover, missing, ANY_PORT_TRIES).compose(opened -> keep(settings.name(), opened));
+    }
+
+    private synchronized Future<Void> keep(String name, Listener opened) {
+        if (isClosed) {
+            return closeServers(List.of(opened), Duration.ZERO);
+        }
+        listeners.put(name, opened);
+        return Future.succeededFuture();
+    }
+
+    /** Closes a listener and its connections, if it is open. */
+    public Future<Void> remove(String name) {
+        Listener removed = listeners.remove(name);
+        if (removed == null) {
+            return Future.succeededFuture();
+        }
+        Future<?> retries = missing == null ? Future.succeededFuture() : missing.forget(name);
+        return retries.transform(done -> closeServers(List.of(removed), Duration.ZERO));
+    }
+
+    /** Returns whether a listener is open, or waits for its address. */
+    public boolean has(String listener) {
+        return listeners.containsKey(listener);
+    }
+
     /** Returns the bound port of a listener, or 0 for a Unix domain socket. */
     public int port(String listener) {
         return listener(listener).port();
@@ -295,14 +338,15 @@ public final class MqttListeners {
      *
      * @param timeout the timeout after which the remaining connections are closed
      */
-    public Future<Void> close(Duration timeout) {
+    public synchronized Future<Void> close(Duration timeout) {
+        isClosed = true;
         Future<?> retries = missing == null ? Future.succeededFuture() : missing.stop();
-        return retries.transform(done -> closeServers(timeout));
+        return retries.transform(done -> closeServers(listeners.values(), timeout));
     }
 
-    private Future<Void> closeServers(Duration timeout) {
+    private static Future<Void> closeServers(Collection<Listener> closing, Duration timeout) {
         List<Future<Void>> closed = new ArrayList<>();
-        for (Listener listener : listeners.values()) {
+        for (Listener listener : closing) {
             Future<Void> acceptThrottle = listener.takeover().stopAccepting();
             closed.add(acceptThrottle);
             closed.add(acceptThrottle.transform(done -> listener.takeover().closeConnections(timeout)));
