@@ -8,11 +8,13 @@ import io.covey.bucket.model.FormatVersion;
 import io.covey.control.FormatAgreement;
 import io.covey.control.FormatAgreement.Support;
 import io.covey.control.FormatStatus;
+import io.covey.grid.AttributeUpdate;
 import io.covey.storage.StorageException;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,12 +36,19 @@ public final class ClusterFormat {
 
     private static final int LEVEL_OF_OLDEST = 5;
 
+    /** Begins the key under which a member publishes a limit that a reload has raised. Its UUID follows. */
+    private static final String RAISED_LIMIT = "format-limit/";
+
+    /** Releases before this version know only the limit that a member had when it joined. */
+    private static final int READS_RAISED_LIMITS = 14;
+
     private static final Logger LOG = LoggerFactory.getLogger(ClusterFormat.class);
 
     private final ClusterStorage storage;
-    private final int limit;
+    private volatile int limit;
     private final FormatAgreement agreement = new FormatAgreement();
     private volatile int version;
+    private volatile boolean hasRaisedLimit;
     private volatile String waitsFor = "the node is starting";
 
     /** The newest version on any member's disk, which a recovery may spread before the cluster map has it. */
@@ -183,6 +192,39 @@ public final class ClusterFormat {
                             }
                         },
                         thread);
+    }
+
+    /** Raises this member's limit. The others learn it in {@link #exchangeLimits}. */
+    public synchronized void raiseLimit(int higher) {
+        if (higher > limit) {
+            limit = higher;
+            hasRaisedLimit = true;
+        }
+    }
+
+    /**
+     * Publishes this member's raised limit, and copies those in the cluster map into the members' attributes, on which
+     * all decisions rest. Call it periodically once the cluster is formed.
+     */
+    public void exchangeLimits(Collection<Member> members, IMap<String, Object> registry, Executor thread) {
+        if (!members.stream().allMatch(member -> supports(member, READS_RAISED_LIMITS))) {
+            return;
+        }
+        for (Member member : members) {
+            String key = RAISED_LIMIT + member.getUuid();
+            if (member.localMember() && hasRaisedLimit) {
+                learnLimit(member, limit);
+                var unused = registry.setAsync(key, limit);
+            } else if (!member.localMember() && supportOf(member).limit() < FormatVersion.NEWEST) {
+                var unused = registry.getAsync(key).thenAcceptAsync(value -> learnLimit(member, value), thread);
+            }
+        }
+    }
+
+    private static void learnLimit(Member member, @Nullable Object published) {
+        if (published instanceof Integer raised && raised > supportOf(member).limit()) {
+            AttributeUpdate.set(member, LIMIT, raised.toString());
+        }
     }
 
     /** Follows a version that the cluster already uses. Blocks on the disk if the version is new to this member. */

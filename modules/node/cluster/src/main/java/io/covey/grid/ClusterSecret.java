@@ -24,6 +24,7 @@ public final class ClusterSecret {
     private final SecretKeySpec key;
     private final boolean isRequired;
     private final @Nullable ClusterSecret former;
+    private volatile @Nullable ClusterSecret successor;
 
     private ClusterSecret(SecretKeySpec key, boolean isRequired, @Nullable ClusterSecret former) {
         this.key = key;
@@ -54,6 +55,17 @@ public final class ClusterSecret {
      */
     public ClusterSecret replacing(ClusterSecret replaced) {
         return new ClusterSecret(key, isRequired, replaced);
+    }
+
+    /** Makes {@link #current} return another secret, which a reload has read. */
+    public void rotateTo(ClusterSecret next) {
+        successor = next;
+    }
+
+    /** Returns the secret to use for a new connection or frame: this one, or the latest of {@link #rotateTo}. */
+    public ClusterSecret current() {
+        ClusterSecret next = successor;
+        return next == null ? this : next;
     }
 
     /** Returns the previous secret during a rotation, or null. */

@@ -60,7 +60,7 @@ final class MemberAuthenticator extends PacketDecoder {
         super(connection, hazelcast);
         this.hasAccepted = hasAccepted;
         this.context = context;
-        this.secret = secret;
+        this.secret = secret == null ? null : secret.current();
         this.refusals = refusals;
         if (secret != null) {
             RANDOM.nextBytes(ownNonce);

@@ -1,6 +1,7 @@
 package io.covey.grid;
 
 import java.util.Objects;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
@@ -8,9 +9,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Specifies whether and how a member encrypts its connections.
  *
- * @param context this member's certificate and trusted CAs; null only if the mode is {@link Mode#DISABLED}
+ * @param contexts supplies this member's current certificate and trusted CAs; null only if the mode is
+ *     {@link Mode#DISABLED}
  */
-public record MemberEncryption(Mode mode, @Nullable SSLContext context) {
+public record MemberEncryption(Mode mode, @Nullable Supplier<SSLContext> contexts) {
     public static final MemberEncryption DISABLED = new MemberEncryption(Mode.DISABLED, null);
 
     /** The values of {@code cluster.encryption}. Adjacent modes can be mixed in a cluster. */
@@ -25,7 +27,7 @@ public record MemberEncryption(Mode mode, @Nullable SSLContext context) {
 
     /** Creates an engine for TLS 1.3 with mutual authentication. Host names are not verified: addresses change. */
     SSLEngine newEngine(boolean isClient) {
-        SSLEngine engine = Objects.requireNonNull(context).createSSLEngine();
+        SSLEngine engine = Objects.requireNonNull(contexts).get().createSSLEngine();
         engine.setEnabledProtocols(new String[] {"TLSv1.3"});
         engine.setUseClientMode(isClient);
         engine.setNeedClientAuth(true);

@@ -25,6 +25,8 @@
  * interceptor before each migration and promotion</td></tr>
  * <tr><td>{@link GridMember#migrationDestination}</td><td>the owner serializes a migrating entry while the migration is
  * active, and the destination deserializes it once, on the partition thread</td></tr>
+ * <tr><td>{@link AttributeUpdate}</td><td>a member's attributes are a concurrent map in a protected field, which join
+ * requests and member lists copy</td></tr>
  * <tr><td>{@link AdjustedPlacement}</td><td>one generator in a private field computes every partition table</td></tr>
  * <tr><td>{@link ReplicaRows}, {@link GridMember#continueMigrations}</td><td>the migration planner reaches any row from
  * any other unless members trade indexes in a cycle; the control task computes a new table</td></tr>

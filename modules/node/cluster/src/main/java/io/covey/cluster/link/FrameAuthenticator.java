@@ -45,7 +45,7 @@ public final class FrameAuthenticator {
     /** Returns the delivery options that carry a frame's seal. Requires a secret. */
     DeliveryOptions sealed(String nodeId, byte[] frame) {
         byte[] number = ByteBuffer.allocate(Long.BYTES).putLong(++sent).array();
-        ClusterSecret known = Objects.requireNonNull(secret);
+        ClusterSecret known = Objects.requireNonNull(secret).current();
         ClusterSecret former = known.former();
         DeliveryOptions options = new DeliveryOptions();
         if (former != null) {
@@ -85,7 +85,7 @@ public final class FrameAuthenticator {
         byte[] number = new byte[Long.BYTES];
         byte[] mac = new byte[ClusterSecret.MAC_BYTES];
         seal.get(number).get(mac);
-        boolean isProved = secret.verify(mac, PURPOSE, number, bytes(nodeId), frame) != null;
+        boolean isProved = secret.current().verify(mac, PURPOSE, number, bytes(nodeId), frame) != null;
         return isProved ? ByteBuffer.wrap(number).getLong() : BROKEN;
     }
 

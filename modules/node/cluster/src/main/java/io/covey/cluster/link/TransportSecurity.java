@@ -5,10 +5,13 @@ import io.covey.grid.ClusterSecret;
 import io.covey.grid.MemberEncryption;
 import io.covey.tls.ClusterCredentials;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.EventBusOptions;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.net.PfxOptions;
+import java.util.Objects;
 import java.util.Set;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,20 +22,49 @@ public final class TransportSecurity {
 
     private final ClusterSettings settings;
     private final @Nullable ClusterSecret secret;
-    private final @Nullable ClusterCredentials credentials;
+    private volatile @Nullable ClusterCredentials credentials;
+    private volatile @Nullable SSLContext context;
+
+    /** The settings with the active secret and certificate. */
+    private ClusterSettings active;
 
     public TransportSecurity(ClusterSettings settings) {
         this.settings = settings;
         this.secret = deriveSecret(settings);
-        ClusterSettings.Secret known = settings.secret();
-        this.credentials = known == null || settings.encryption() == MemberEncryption.Mode.DISABLED
-                ? null
-                : ClusterCredentials.derive(settings.clusterName(), known.text(), known.former());
+        this.active = settings;
+        deriveCredentials(settings);
         if (settings.encryption() == MemberEncryption.Mode.REQUIRED) {
             LOG.info("all traffic between nodes is encrypted; protocol=TLSv1.3");
         } else if (settings.encryption() == MemberEncryption.Mode.PERMISSIVE) {
             LOG.warn("traffic is encrypted only to nodes that require it; cluster.encryption=permissive;"
                     + " set it to required once no node has it disabled");
+        }
+    }
+
+    private void deriveCredentials(ClusterSettings from) {
+        ClusterSettings.Secret known = from.secret();
+        if (known != null && from.encryption() != MemberEncryption.Mode.DISABLED) {
+            ClusterCredentials derived = ClusterCredentials.derive(from.clusterName(), known.text(), known.former());
+            credentials = derived;
+            context = derived.context();
+        }
+    }
+
+    /** Uses the secret and the certificate of reloaded settings for new connections and frames. Blocks. */
+    public synchronized void rotate(ClusterSettings now, EventBus bus) {
+        boolean hasNewSecret = !Objects.equals(now.secret(), active.secret());
+        if (secret != null && hasNewSecret) {
+            deriveCredentials(now);
+            secret.rotateTo(Objects.requireNonNull(deriveSecret(now)));
+            LOG.info(
+                    "cluster secret reloaded; acceptsFormerSecret={}",
+                    secret.current().former() != null);
+        }
+        active = now;
+        EventBusOptions options = new EventBusOptions();
+        configure(options);
+        if (options.isSsl() && (hasNewSecret || now.tls() != null)) {
+            EventBusSockets.useTls(bus, options);
         }
     }
 
@@ -54,7 +86,7 @@ public final class TransportSecurity {
     public MemberEncryption memberEncryption() {
         return credentials == null
                 ? MemberEncryption.DISABLED
-                : new MemberEncryption(settings.encryption(), credentials.context());
+                : new MemberEncryption(settings.encryption(), () -> Objects.requireNonNull(context));
     }
 
     /** Creates the authenticator of event bus frames. It adds no MAC if TLS already proves knowledge of the secret. */
@@ -63,16 +95,17 @@ public final class TransportSecurity {
     }
 
     /** Enables TLS on the event bus if the operator has provided certificates or encryption is required. */
-    public void configure(EventBusOptions options) {
-        ClusterSettings.EventBusTls tls = settings.tls();
+    public synchronized void configure(EventBusOptions options) {
+        ClusterSettings.EventBusTls tls = active.tls();
+        ClusterCredentials derived = credentials;
         if (tls != null) {
             requireMutualTls(options, tls.identity(), tls.authorities(), tls.password());
-        } else if (credentials != null && settings.derivesEventBusTls()) {
+        } else if (derived != null && settings.derivesEventBusTls()) {
             requireMutualTls(
                     options,
-                    Buffer.buffer(credentials.identityStore()),
-                    Buffer.buffer(credentials.trustStore()),
-                    credentials.storePassword());
+                    Buffer.buffer(derived.identityStore()),
+                    Buffer.buffer(derived.trustStore()),
+                    derived.storePassword());
         }
     }
 

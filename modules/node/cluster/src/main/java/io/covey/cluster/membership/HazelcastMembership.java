@@ -273,6 +273,9 @@ public final class HazelcastMembership implements MembershipListener, MigrationL
         if (formed && (asks || mayRise)) {
             format.exchange(registry, thread);
         }
+        if (formed && asks) {
+            format.exchangeLimits(hazelcast.getCluster().getMembers(), registry, thread);
+        }
     }
 
     private void pollZones() {

@@ -620,6 +620,12 @@ public final class ClusterNode {
         formation.setWantedNodes(nodes);
     }
 
+    /** Applies the secret, the event bus certificate and a raised format limit of reloaded settings. Blocks. */
+    public void reconfigure(ClusterSettings now) {
+        security.rotate(now, vertx().eventBus());
+        host.format().raiseLimit(now.formatLimit());
+    }
+
     /** Returns the cluster's format version as this member knows it. Thread-safe. */
     public FormatStatus format() {
         return host.format().status();

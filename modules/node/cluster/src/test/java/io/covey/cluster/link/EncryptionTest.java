@@ -36,6 +36,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests {@code cluster.encryption} on both cluster ports. {@code EncryptedClusterTest} captures the traffic. */
 @Timeout(180)
@@ -135,6 +137,25 @@ class EncryptionTest {
         start(with(settings.get(1), PERMISSIVE));
         start(with(settings.get(2), DISABLED));
 
+        assertConnected();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DISABLED", "REQUIRED"})
+    @Tag("faults")
+    void theSecretRotatesWithoutARestart(Mode mode) {
+        List<ClusterSettings> settings = TestMember.settings(3, 1, 0);
+        start(with(settings.get(0), mode));
+        start(with(settings.get(1), mode));
+
+        for (int step = 0; step < 4; step++) {
+            members.get(step % 2)
+                    .node
+                    .reconfigure(with(settings.get(step % 2), mode, OTHER_SECRET, step < 2 ? SECRET : null));
+            assertConnected();
+        }
+
+        start(with(settings.get(2), mode, OTHER_SECRET, null));
         assertConnected();
     }
 

@@ -161,6 +161,21 @@ class EventBusTlsTest {
     }
 
     @Test
+    void aRunningNodeTakesANewCertificate() throws Exception {
+        ClusterSettings settings = TestMember.settings(1, 1, 0).get(0);
+        try (TestMember member = new TestMember(settings.withTls(other))) {
+            member.awaitFormed();
+            int port = settings.address().eventBusPort();
+            assertThat(heard(port, own)).isEqualTo(END);
+
+            member.node.reconfigure(settings.withTls(own));
+
+            assertThat(heard(port, own)).isNotEqualTo(END);
+            assertThat(heard(port, other)).isEqualTo(END);
+        }
+    }
+
+    @Test
     void aNodeWithoutTlsDoesNotStartBesideThoseWithIt() {
         List<ClusterSettings> settings = TestMember.settings(2, 1, 0);
         TestMember first = new TestMember(settings.get(0).withTls(own));
