@@ -157,6 +157,10 @@ final class LoadedPlugin {
         };
     }
 
+    boolean haveJarsChanged() {
+        return directory != null && directory.hasChanged();
+    }
+
     Plugins.Description describe() {
         return new Plugins.Description(
                 runtime.name,

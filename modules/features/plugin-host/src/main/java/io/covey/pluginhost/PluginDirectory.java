@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * @param loader sees the JDK, the plugin API, the logging APIs, the directory's jars by name, and then the directory itself
  * @param checksum of the jars, to detect nodes with different builds of one version
  */
-record PluginDirectory(URLClassLoader loader, String checksum) {
+record PluginDirectory(Path path, URLClassLoader loader, String checksum) {
     private static final Logger LOG = LoggerFactory.getLogger(PluginDirectory.class);
 
     /** Opens the directory that a key names, or throws a {@link ConfigurationException}. */
@@ -50,26 +50,50 @@ record PluginDirectory(URLClassLoader loader, String checksum) {
         // DriverManager searches for drivers once, with the loader of its first caller, which must not be a plugin.
         DriverManager.getDrivers();
         Path current = directory;
-        try (Stream<Path> files = Files.list(directory)) {
+        try {
             List<URL> urls = new ArrayList<>();
             CRC32 checksum = new CRC32();
-            for (Path jar : files.filter(file -> file.toString().endsWith(".jar"))
-                    .sorted()
-                    .toList()) {
+            for (Path jar : jarsIn(directory)) {
                 current = jar;
                 new JarFile(jar.toFile()).close(); // a class loader would skip a damaged jar silently
-                try (InputStream in = new CheckedInputStream(Files.newInputStream(jar), checksum)) {
-                    in.transferTo(OutputStream.nullOutputStream());
-                }
+                add(jar, checksum);
                 urls.add(jar.toUri().toURL());
             }
             urls.add(directory.toUri().toURL());
             return new PluginDirectory(
+                    directory,
                     new URLClassLoader("plugin-" + plugin, urls.toArray(URL[]::new), new ApiLoader()),
                     HexFormat.of().toHexDigits((int) checksum.getValue()));
         } catch (IOException unreadable) {
             throw configuration.notAllowed(
                     key, name, "readable jars, but " + current + " cannot be read: " + TextFile.reason(unreadable));
+        }
+    }
+
+    private static List<Path> jarsIn(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> file.toString().endsWith(".jar"))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    private static void add(Path jar, CRC32 checksum) throws IOException {
+        try (InputStream in = new CheckedInputStream(Files.newInputStream(jar), checksum)) {
+            in.transferTo(OutputStream.nullOutputStream());
+        }
+    }
+
+    /** Returns whether the jars are no longer those that were loaded. Blocks on disk I/O. */
+    boolean hasChanged() {
+        CRC32 now = new CRC32();
+        try {
+            for (Path jar : jarsIn(path)) {
+                add(jar, now);
+            }
+            return !HexFormat.of().toHexDigits((int) now.getValue()).equals(checksum);
+        } catch (IOException unreadable) {
+            return true; // they were readable when they were loaded
         }
     }
 

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +37,13 @@ public final class Plugins implements AutoCloseable {
     private final Map<String, String> pluginOfFunction = new HashMap<>();
     private final List<String> warnings = new ArrayList<>();
     private final AtomicBoolean closed = new AtomicBoolean();
-    private FunctionTable functions = FunctionTable.BUILT_IN;
+    private final List<UnaryOperator<FunctionTable>> pluginFunctions = new ArrayList<>();
+    private volatile FunctionTable functions = FunctionTable.BUILT_IN;
+
+    /** The latest result of {@link #functionsOf}, and the settings and files that it was read from. */
+    private FunctionTable latest = FunctionTable.BUILT_IN;
+
+    private Map<String, String> latestInputs = Map.of();
 
     /**
      * A plugin and what it provides.
@@ -61,6 +68,7 @@ public final class Plugins implements AutoCloseable {
      */
     public static Plugins load(Configuration configuration, String nodeName, Map<String, Plugin> supplied) {
         Plugins all = new Plugins();
+        all.latestInputs = SchemaReader.inputs(configuration);
         all.functions = FunctionTable.builtIn(SchemaReader.all(configuration));
         try {
             for (String name : configuration.names(PluginKeys.SECTION)) {
@@ -69,6 +77,7 @@ public final class Plugins implements AutoCloseable {
                 plugin.configure();
                 all.register(name, plugin, configuration);
             }
+            all.latest = all.functions;
             return all;
         } catch (RuntimeException failure) {
             all.close();
@@ -99,7 +108,10 @@ public final class Plugins implements AutoCloseable {
             if (functions.contains(function)) {
                 warnings.add("plugins." + name + ": its function " + function + "() replaces the built-in one");
             }
-            functions = functions.with(function, signature.argumentsMin(), signature.argumentsMax(), signature.body());
+            UnaryOperator<FunctionTable> add =
+                    table -> table.with(function, signature.argumentsMin(), signature.argumentsMax(), signature.body());
+            pluginFunctions.add(add);
+            functions = add.apply(functions);
         });
     }
 
@@ -108,8 +120,46 @@ public final class Plugins implements AutoCloseable {
         return functions;
     }
 
+    /**
+     * Returns the functions with the schemas of a reloaded configuration. Blocks on disk I/O.
+     *
+     * @throws ConfigurationException if a schema is invalid
+     */
+    public synchronized FunctionTable functionsOf(Configuration now) {
+        Map<String, String> inputs = SchemaReader.inputs(now);
+        if (!inputs.equals(latestInputs)) {
+            FunctionTable table = FunctionTable.builtIn(SchemaReader.all(now));
+            for (UnaryOperator<FunctionTable> add : pluginFunctions) {
+                table = add.apply(table);
+            }
+            latest = table;
+            latestInputs = inputs;
+        }
+        return latest;
+    }
+
+    /** Makes a result of {@link #functionsOf} the active functions. */
+    public void use(FunctionTable reloaded) {
+        if (!reloaded.equals(functions)) {
+            functions = reloaded;
+            LOG.info("schemas reloaded; count={}", reloaded.schemas().size());
+        }
+    }
+
     public SinkExtensions sinkExtensions() {
-        return new SinkExtensions(functions, Map.copyOf(sinkTypes));
+        return sinkExtensions(functions);
+    }
+
+    public SinkExtensions sinkExtensions(FunctionTable withFunctions) {
+        return new SinkExtensions(withFunctions, Map.copyOf(sinkTypes));
+    }
+
+    /** Returns the keys of the plugins whose jars have changed since they were loaded. Blocks on disk I/O. */
+    public List<String> changedDirectories() {
+        return plugins.stream()
+                .filter(LoadedPlugin::haveJarsChanged)
+                .map(plugin -> PluginKeys.DIRECTORY.named(plugin.context.name()).name())
+                .toList();
     }
 
     /** Returns the authenticators by the name of their plugin. */

@@ -12,11 +12,14 @@ import io.covey.payload.PayloadFormat;
 import io.covey.payload.ProtobufFormat;
 import io.covey.payload.TextFormat;
 import io.covey.protocol.topic.TopicFilters;
+import io.covey.reload.FileChecksum;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 
 /** Reads the section {@code schemas}, which extends the functions of rules as plugins do. Blocks on disk I/O. */
@@ -36,6 +39,15 @@ final class SchemaReader {
         return configuration.names(ValidationKeys.SCHEMAS).stream()
                 .map(name -> new SchemaReader(configuration, name).read())
                 .toList();
+    }
+
+    /** Returns a value that changes with the schemas' settings and with the content of their files. */
+    static Map<String, String> inputs(Configuration configuration) {
+        Map<String, String> inputs = new HashMap<>(configuration.section(ValidationKeys.SCHEMAS + "."));
+        for (String name : configuration.names(ValidationKeys.SCHEMAS)) {
+            inputs.put(name, FileChecksum.of(configuration.get(ValidationKeys.DESCRIPTOR_FILE.named(name))));
+        }
+        return inputs;
     }
 
     private NamedSchema read() {

@@ -3,11 +3,13 @@ package io.covey.sink;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.DelayedPublishKeys;
+import io.covey.config.KafkaSinkKeys;
 import io.covey.config.Key;
 import io.covey.config.SinkKeys;
 import io.covey.config.TargetKeys;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.Namespace;
+import io.covey.reload.FileChecksum;
 import io.covey.rules.Rule;
 import io.covey.rules.RuleSyntaxException;
 import io.covey.rules.Template;
@@ -89,6 +91,7 @@ final class SinkReader {
         SELECTION_KEYS.forEach(key -> values.remove(key.named(name).name()));
         String type = get(SinkKeys.TYPE);
         Supplier<Destination> destination = type.equals(REPUBLISH) ? republisher(rule) : external(type, rule);
+        values.put("properties", FileChecksum.of(get(KafkaSinkKeys.PROPERTIES_FILE)));
         values.put("columns", rule.columns().toString()); // the templates are bound to them
         SinkSettings.Selection selection = new SinkSettings.Selection(
                 rule,

@@ -9,6 +9,7 @@ import io.covey.config.SourceKeys;
 import io.covey.config.TargetKeys;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.Namespace;
+import io.covey.reload.FileChecksum;
 import io.covey.rules.Rule;
 import io.covey.rules.RuleSyntaxException;
 import io.covey.rules.Template;
@@ -17,6 +18,7 @@ import io.covey.source.kafka.KafkaLog;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -83,11 +85,14 @@ final class SourceReader {
         configuration.keys().stream()
                 .filter(key -> key.startsWith(SourceKeys.SECTION + "." + name + "."))
                 .forEach(key -> values.put(key, configuration.text(key)));
+        values.put("properties", FileChecksum.of(get(SourceKeys.PROPERTIES_FILE)));
+        boolean decodes = get(SourceKeys.SQL).toLowerCase(Locale.ROOT).contains("schema_");
         return new SourceSettings(
                 name,
                 KafkaLog.read(configuration, name, topics, group()),
                 new RecordConverter(name, rule, messageTemplate(rule), sinks),
-                new SourceSettings.Description(topics, get(SourceKeys.SQL), group(), values),
+                new SourceSettings.Description(
+                        topics, get(SourceKeys.SQL), group(), values, decodes ? functions.schemas() : List.of()),
                 new SourceSettings.Policy(
                         get(SourceKeys.ENABLED),
                         get(SourceKeys.PAUSED),

@@ -2,6 +2,7 @@ package io.covey.source;
 
 import io.covey.broker.publish.SinkInput;
 import io.covey.config.Configuration;
+import io.covey.payload.NamedSchema;
 import io.covey.rules.expression.FunctionTable;
 import io.covey.source.log.RecordLog;
 import java.util.List;
@@ -22,8 +23,10 @@ public final class SourceSettings {
      *
      * @param sql the rule, or empty if the source has only topics
      * @param values all configured values; the source restarts when they change
+     * @param schemas those that the rule may decode with; the source also restarts when they are reloaded
      */
-    record Description(List<String> topics, String sql, String group, Map<String, String> values) {}
+    record Description(
+            List<String> topics, String sql, String group, Map<String, String> values, List<NamedSchema> schemas) {}
 
     /**
      * Whether and how the source reads.

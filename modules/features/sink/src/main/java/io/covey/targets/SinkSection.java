@@ -3,6 +3,7 @@ package io.covey.targets;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.Key;
+import io.covey.config.Secret;
 import io.covey.config.SinkKeys;
 import io.covey.config.TargetKeys;
 import io.covey.rules.RuleSyntaxException;
@@ -100,7 +101,7 @@ record SinkSection(
 
     /** Returns the certificate for mutual TLS that these keys name, or null if none is configured. */
     @Nullable
-    ClientCertificate clientCertificate(Key<String> certificateFile, Key<String> keyFile, Key<?> keyPassword) {
+    ClientCertificate clientCertificate(Key<String> certificateFile, Key<String> keyFile, Key<Secret> keyPassword) {
         String certificate = get(certificateFile);
         String key = get(keyFile);
         if (!key.isEmpty() || !text(keyPassword).isEmpty()) {
@@ -111,7 +112,7 @@ record SinkSection(
         }
         try {
             return ClientCertificate.read(
-                    new CertificateFiles(Path.of(certificate), key.isEmpty() ? null : Path.of(key), text(keyPassword)));
+                    new CertificateFiles(Path.of(certificate), key.isEmpty() ? null : Path.of(key), get(keyPassword)));
         } catch (CertificateException error) {
             boolean ofKey = error.isOfKeyFile() && !key.isEmpty();
             throw configuration.unusable((ofKey ? keyFile : certificateFile).named(name), error);

@@ -161,7 +161,7 @@ final class SimulatedSources implements SimulationAddOn {
                 "commands",
                 log(),
                 new RecordConverter("commands", Rule.parseForRecords(sql, FunctionTable.BUILT_IN), template, Map.of()),
-                new SourceSettings.Description(List.of(SimulatedLog.TOPIC), sql, "group", Map.of()),
+                new SourceSettings.Description(List.of(SimulatedLog.TOPIC), sql, "group", Map.of(), List.of()),
                 new SourceSettings.Policy(true, false, 0, 0, false, 4_096)));
     }
 

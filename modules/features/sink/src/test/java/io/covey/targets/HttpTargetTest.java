@@ -168,6 +168,25 @@ class HttpTargetTest {
     }
 
     @Test
+    void signsWithTheCurrentSecretFile(@TempDir Path directory) throws Exception {
+        String next = "whsec_" + "A".repeat(32);
+        Path file = Files.writeString(directory.resolve("secret"), SECRET);
+        server.behavior = request -> new WebhookSigner(next)
+                        .sign(
+                                request.header("webhook-id"),
+                                Long.parseLong(request.header("webhook-timestamp")),
+                                request.body())
+                        .equals(request.header("webhook-signature"))
+                ? Webhook.OK
+                : new Reply(401, "wrong signature");
+        try (TestSink sink = sink("signing-secret-file=" + file)) {
+            assertThat(sink.write(numbered(1, 1))).isInstanceOf(Retry.class);
+            Files.writeString(file, next);
+            assertThat(TestSink.deliver(sink.writer, numbered(1, 1))).isEmpty();
+        }
+    }
+
+    @Test
     void theDeliveryIdSurvivesAFailoverButNotARecreatedQueue() {
         String next = "whsec_" + "A".repeat(32);
         try (TestSink sink = sink("signing-secret=" + SECRET + " " + next)) {

@@ -22,7 +22,6 @@ public final class Validations {
     /** How often {@link #poll} should be called. */
     public static final long POLL_MILLIS = 1_000;
 
-    private final FunctionTable functions;
     private final String node;
     private final Meters meters;
     private final LongUnaryOperator wallMillis;
@@ -65,10 +64,9 @@ public final class Validations {
             Meters meters,
             LongUnaryOperator wallMillis) {
         this.wallMillis = wallMillis;
-        this.functions = functions;
         this.node = node;
         this.meters = meters;
-        prepare(configuration).run();
+        prepare(configuration, functions).run();
     }
 
     /** Throws a {@link ConfigurationException} if a validation is invalid. */
@@ -84,7 +82,7 @@ public final class Validations {
     }
 
     /** Compiles the validations and returns the action that applies them, or throws a {@link ConfigurationException}. */
-    public Runnable prepare(Configuration configuration) {
+    public Runnable prepare(Configuration configuration, FunctionTable functions) {
         List<Validation> compiled = read(configuration, functions);
         return () -> active = compiled.stream()
                 .map(validation -> new ValidationMonitor(validation, meters, recentFailuresOf(validation.name)))

@@ -26,8 +26,9 @@ class TimeoutBackoffTest {
     private final RuleException timeout = FunctionCall.timeout("timed out");
 
     private final Meters meters = new Meters();
-    private final Validations validations = new Validations(
-            condition("f()"), FunctionTable.BUILT_IN.with("f", 0, 0, this::call), "node", meters, millis -> millis);
+    private final FunctionTable functions = FunctionTable.BUILT_IN.with("f", 0, 0, this::call);
+    private final Validations validations =
+            new Validations(condition("f()"), functions, "node", meters, millis -> millis);
     private RuleException fault = timeout;
     private int calls;
 
@@ -132,7 +133,7 @@ class TimeoutBackoffTest {
     @Test
     void aChangedConditionRejectsTheMessageImmediately() {
         callsForTenRetries();
-        validations.prepare(condition("payload != 'poison' AND f()")).run();
+        validations.prepare(condition("payload != 'poison' AND f()"), functions).run();
         assertThat(validate("pump", "t", "poison").isRetryable()).isFalse();
     }
 }

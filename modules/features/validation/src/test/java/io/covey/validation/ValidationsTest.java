@@ -253,7 +253,9 @@ class ValidationsTest {
         assertThat(failures("a", "report", "schema")).isEqualTo(2);
         assertThat(validator.matches("$SYS/broker/uptime")).isFalse();
 
-        validations.prepare(configuration("v.schema=true")).run();
+        validations
+                .prepare(configuration("v.schema=true"), FunctionTable.BUILT_IN)
+                .run();
         assertThat(result(validator, new byte[] {'2'})).isEqualTo(VALID);
         assertThat(validator.matches("other")).isFalse();
     }

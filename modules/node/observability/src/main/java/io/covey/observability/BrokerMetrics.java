@@ -236,8 +236,9 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         meters.register(Metric.CERTIFICATE_EXPIRY, () -> secondsUntil(expires.get()), listener);
     }
 
-    /** Removes the gauge that {@link #addCertificate} registered under the given name. */
+    /** Removes the gauges of {@link #addCertificate} and {@link #addRevocationLists} with the given name. */
     public void removeCertificate(String listener) {
+        meters.unregister(Metric.REVOCATION_LIST_EXPIRY, listener);
         meters.unregister(Metric.CERTIFICATE_EXPIRY, listener);
     }
 
@@ -396,9 +397,9 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     }
 
     /** Registers the age of the last backup with its limit, and whether this node runs a restore drill. */
-    public void addBackups(LongSupplier ageSeconds, long limitSeconds, boolean isDrill) {
+    public void addBackups(LongSupplier ageSeconds, LongSupplier limitSeconds, boolean isDrill) {
         meters.register(Metric.BACKUP_AGE_SECONDS, ageSeconds::getAsLong);
-        meters.register(Metric.BACKUP_AGE_LIMIT_SECONDS, () -> isDrill ? 0 : limitSeconds);
+        meters.register(Metric.BACKUP_AGE_LIMIT_SECONDS, () -> isDrill ? 0 : limitSeconds.getAsLong());
         meters.register(Metric.DRILL, () -> isDrill ? 1 : 0);
     }
 

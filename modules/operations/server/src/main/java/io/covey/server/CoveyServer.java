@@ -170,7 +170,8 @@ final class CoveyServer {
                 node.readinessProbe.poll();
             }
         });
-        CertificateWatch.start(node.settings, opened, node.metrics, node.managementVertx);
+        node.certificates =
+                CertificateWatch.start(node.listeners, node.cluster, opened, node.metrics, node.managementVertx);
         watchRevocations(chain);
         watchTenants();
         watchGroups();
@@ -211,7 +212,10 @@ final class CoveyServer {
 
     private void watchRevocations(AuthenticatorChain users) {
         RevocationWatch watch = new RevocationWatch(
-                () -> users.revision() + ListenerCertificates.revision(node.settings.listeners()), () -> {
+                () -> users.revision()
+                        + ListenerCertificates.revision(
+                                node.listeners.settings().listeners()),
+                () -> {
                     Node current = node.running.node();
                     if (current != null) {
                         current.disconnectRevoked();

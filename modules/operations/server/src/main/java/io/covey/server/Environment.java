@@ -1,9 +1,11 @@
 package io.covey.server;
 
 import io.covey.broker.Node;
+import io.covey.config.Configuration;
 import io.covey.control.EventLoop;
 import io.covey.local.BucketMemoryTracker;
 import io.covey.observability.BrokerMetrics;
+import io.covey.reload.PreparedChange;
 import io.covey.server.backend.Backend;
 import io.covey.server.settings.ServerSettings;
 import io.covey.wire.MqttListeners;
@@ -37,6 +39,11 @@ interface Environment {
      * @param millis the time since startup began
      */
     void ready(ServerSettings settings, MqttListeners listeners, String management, long millis);
+
+    /** Opens the log output of a reloaded configuration, or throws a configuration error. Called on any thread. */
+    default PreparedChange prepareLog(Configuration now) {
+        return PreparedChange.NONE;
+    }
 
     /** Logs a progress message about the shutdown or drain. */
     void logProgress(String line);

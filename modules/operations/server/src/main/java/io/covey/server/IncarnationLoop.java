@@ -15,6 +15,7 @@ import io.covey.routing.RouteTableWriter;
 import io.covey.wire.MqttListeners;
 import io.covey.wire.channel.ConnectionAcceptor;
 import io.covey.wire.loop.VertxEventLoops;
+import io.covey.wire.settings.ListenerSettings;
 import io.vertx.core.Future;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -119,7 +120,8 @@ final class IncarnationLoop implements Drain {
         // Not earlier, because a source that joins its consumer group takes partitions from the other nodes.
         node.sources.sources().serve(current);
         node.health.markStarted();
-        node.environment.ready(node.settings, listeners, node.management.address(), node.statistics.uptimeMillis());
+        node.environment.ready(
+                node.listeners.settings(), listeners, node.management.address(), node.statistics.uptimeMillis());
         return true;
     }
 
@@ -155,11 +157,13 @@ final class IncarnationLoop implements Drain {
         node.sinks.serve();
         node.descriptors.measure();
         ConnectionAcceptor acceptor = node.environment.acceptor(current, loops.loops());
+        List<ListenerSettings> wanted = node.listeners.settings().listeners();
         // The caller of an embedded node gets an exception instead of a retry.
         MqttListeners listeners = await(
                 node.environment.hasManagementPort()
-                        ? MqttListeners.openAvailable(loops, node.settings.listeners(), acceptor, node.gate)
-                        : MqttListeners.open(loops, node.settings.listeners(), acceptor, node.gate));
+                        ? MqttListeners.openAvailable(loops, wanted, acceptor, node.gate)
+                        : MqttListeners.open(loops, wanted, acceptor, node.gate));
+        node.listeners.serve(wanted, listeners, added -> listeners.add(loops, added, acceptor, node.gate));
         reportListening(listeners);
         return listeners;
     }
@@ -242,7 +246,7 @@ final class IncarnationLoop implements Drain {
         node.health.watch(listeners);
         node.health.listening(true);
         node.statistics.publish();
-        node.environment.listening(node.settings, listeners);
+        node.environment.listening(node.listeners.settings(), listeners);
     }
 
     /**
@@ -284,6 +288,7 @@ final class IncarnationLoop implements Drain {
         }
         if (listeners != null) {
             node.management.setListeners(null);
+            node.listeners.suspend();
             try {
                 // In a stop the listeners are closing already, with a timeout that may be beyond the deadline.
                 await(

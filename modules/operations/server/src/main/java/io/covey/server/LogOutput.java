@@ -15,10 +15,12 @@ import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.NodeKeys;
 import io.covey.config.TextFile;
+import io.covey.reload.PreparedChange;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
@@ -27,10 +29,22 @@ import org.slf4j.bridge.SLF4JBridgeHandler;
 final class LogOutput {
     private static final String CONSOLE = "STDERR";
 
-    private final @Nullable RollingFileAppender<ILoggingEvent> file;
+    private final LoggerContext context;
 
-    private LogOutput(@Nullable RollingFileAppender<ILoggingEvent> file) {
-        this.file = file;
+    /** The appender of logback.xml and its encoder, or null if a custom file has none. */
+    private final @Nullable OutputStreamAppender<ILoggingEvent> console;
+
+    private final @Nullable Encoder<ILoggingEvent> text;
+    private volatile @Nullable RollingFileAppender<ILoggingEvent> file;
+    private List<Object> active = List.of(false, "");
+
+    private LogOutput(LoggerContext context) {
+        this.context = context;
+        this.console = context.getLogger(Logger.ROOT_LOGGER_NAME).getAppender(CONSOLE)
+                        instanceof OutputStreamAppender<ILoggingEvent> defined
+                ? defined
+                : null;
+        this.text = console == null ? null : console.getEncoder();
     }
 
     /** Throws a {@link ConfigurationException} if this process could not write or rotate the log file. */
@@ -69,26 +83,52 @@ final class LogOutput {
 
     /** Redirects and formats the log of a context as configured. */
     static LogOutput open(Configuration configuration, LoggerContext context) {
-        boolean json = configuration.get(NodeKeys.LOG_FORMAT).equals("json");
-        boolean toFile = !configuration.get(NodeKeys.LOG_FILE).isEmpty();
-        if (!json && !toFile) {
-            return new LogOutput(null);
+        LogOutput output = new LogOutput(context);
+        output.prepare(configuration).apply();
+        return output;
+    }
+
+    /** Opens the configured output, or throws a {@link ConfigurationException}. Calls must not overlap. */
+    PreparedChange prepare(Configuration now) {
+        boolean json = now.get(NodeKeys.LOG_FORMAT).equals("json");
+        String name = now.get(NodeKeys.LOG_FILE);
+        List<Object> wanted = name.isEmpty()
+                ? List.of(json, name)
+                : List.of(json, name, now.get(NodeKeys.LOG_FILE_SIZE), now.get(NodeKeys.LOG_ROTATED_FILES));
+        if (wanted.equals(active)) {
+            return PreparedChange.NONE;
         }
-        check(configuration);
-        Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
-        if (!(root.getAppender(CONSOLE) instanceof OutputStreamAppender<ILoggingEvent> console)) {
+        check(now);
+        if (console == null || text == null) {
             throw new ConfigurationException(NodeKeys.LOG_FILE + " and " + NodeKeys.LOG_FORMAT
                     + " are not allowed with a custom logback.xml that has no appender named " + CONSOLE);
         }
-        Encoder<ILoggingEvent> encoder = json ? jsonEncoder(context) : console.getEncoder();
-        if (!toFile) {
-            console.setEncoder(encoder);
-            return new LogOutput(null);
+        Encoder<ILoggingEvent> encoder = json ? jsonEncoder(context) : text;
+        RollingFileAppender<ILoggingEvent> next = name.isEmpty() ? null : fileAppender(now, context, encoder);
+        return PreparedChange.of(
+                () -> {
+                    use(console, encoder, next);
+                    active = wanted;
+                },
+                next == null ? () -> {} : next::stop);
+    }
+
+    private void use(
+            OutputStreamAppender<ILoggingEvent> stderr,
+            Encoder<ILoggingEvent> encoder,
+            @Nullable RollingFileAppender<ILoggingEvent> next) {
+        RollingFileAppender<ILoggingEvent> before = file;
+        if (next == null) {
+            stderr.setEncoder(encoder);
         }
-        RollingFileAppender<ILoggingEvent> file = fileAppender(configuration, context, encoder);
-        root.addAppender(file);
-        root.detachAppender(console);
-        return new LogOutput(file);
+        file = next;
+        if (before != null || next != null) {
+            TimeLimitedAppender.replace(
+                    context,
+                    before == null ? stderr : before,
+                    next == null ? stderr : next,
+                    before == null ? () -> {} : before::stop);
+        }
     }
 
     private static Encoder<ILoggingEvent> jsonEncoder(LoggerContext context) {
@@ -133,14 +173,15 @@ final class LogOutput {
 
     /** Opens the log file again, because a tool such as logrotate may have renamed it. */
     void reopen() {
-        if (file == null) {
+        RollingFileAppender<ILoggingEvent> open = file;
+        if (open == null) {
             return;
         }
         try {
-            file.openFile(file.getFile());
+            open.openFile(open.getFile());
         } catch (IOException e) {
             LoggerFactory.getLogger(LogOutput.class)
-                    .warn("cannot reopen the log file; file={} reason={}", file.getFile(), TextFile.reason(e));
+                    .warn("cannot reopen the log file; file={} reason={}", open.getFile(), TextFile.reason(e));
         }
     }
 }

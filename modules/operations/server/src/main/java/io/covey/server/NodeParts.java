@@ -28,7 +28,10 @@ import io.covey.server.integration.NodeSources;
 import io.covey.server.management.AuthCacheSync;
 import io.covey.server.management.ManagementPort;
 import io.covey.server.management.NodeAdministration;
+import io.covey.server.reload.ActiveCluster;
 import io.covey.server.reload.ActiveLimits;
+import io.covey.server.reload.ActiveListeners;
+import io.covey.server.reload.CertificateWatch;
 import io.covey.server.settings.FileDescriptors;
 import io.covey.server.settings.LimitReader;
 import io.covey.server.settings.ServerSettings;
@@ -56,6 +59,8 @@ final class NodeParts {
     final FileDescriptors descriptors;
     final RunningNode running;
     final ActiveLimits limits;
+    final ActiveListeners listeners;
+    final ActiveCluster cluster;
     final Backend backend;
     final NodeSinks sinks;
     final NodeGroups groups;
@@ -74,6 +79,7 @@ final class NodeParts {
     // Null until the server thread has opened them.
     volatile @Nullable AuthenticatorChain authenticatorChain;
     volatile @Nullable NodeBridges bridges;
+    volatile @Nullable CertificateWatch certificates;
 
     NodeParts(ServerSettings settings, Environment environment) {
         this.settings = settings;
@@ -101,6 +107,8 @@ final class NodeParts {
         metrics.lookUpLimitsIn(limits::value);
         this.passwords = AuthCacheSync.passwords(settings.cluster());
         this.backend = environment.backend(settings, load, metrics);
+        this.listeners = new ActiveListeners(settings, metrics);
+        this.cluster = new ActiveCluster(settings, backend, passwords, AuthCacheSync::keysOf);
         this.sinks = new NodeSinks(settings, backend);
         metrics.addSinks(sinks::report);
         this.groups = new NodeGroups(settings.configuration());
@@ -130,7 +138,8 @@ final class NodeParts {
                 groups,
                 sources.sources(),
                 validations,
-                backend);
+                backend,
+                listeners::settings);
         this.gracefulLeave = new GracefulLeave(
                 backend,
                 gate::connections,

@@ -4,12 +4,17 @@ import io.covey.access.AccessRules;
 import io.covey.auth.AuthenticatorChain;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.config.NodeKeys;
+import io.covey.reload.PreparedChange;
+import io.covey.rules.expression.FunctionTable;
 import io.covey.server.integration.NodeBridges;
+import io.covey.server.reload.CertificateWatch;
 import io.covey.server.reload.Reload;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Passes a reloaded configuration to the components that can apply it while the node runs. */
 record ReloadTargets(NodeParts node) implements Reload.Reloadable {
-    /** Reloads the user files immediately if they have changed. */
     @Override
     public void reloadUsers() {
         node.management.refresh();
@@ -17,13 +22,49 @@ record ReloadTargets(NodeParts node) implements Reload.Reloadable {
         if (users != null) {
             users.refresh();
         }
+        CertificateWatch certificates = node.certificates;
+        if (certificates != null) {
+            certificates.poll();
+        }
     }
 
     @Override
     public void checkUsers() {
-        node.settings.auth().check();
-        AccessRules.checkListeners(node.settings.configuration());
-        node.settings.management().check(node.settings.configuration());
+        node.listeners.requireOpen();
+        chain().checkFiles();
+        AccessRules.checkListeners(node.listeners.settings().configuration());
+        node.listeners.settings().checkFiles();
+    }
+
+    @Override
+    public List<String> changedStartupFiles() {
+        return node.settings.plugins().changedDirectories();
+    }
+
+    @Override
+    public PreparedChange prepareNode(Configuration wanted, Configuration applicable) {
+        node.cluster.checkFormat(wanted);
+        PreparedChange cluster = node.cluster.prepare(applicable);
+        List<PreparedChange> opened = new ArrayList<>();
+        try {
+            PreparedChange log = node.environment.prepareLog(applicable);
+            opened.add(log);
+            PreparedChange authentication = chain().prepare(applicable);
+            opened.add(authentication);
+            PreparedChange listeners = node.listeners.prepare(applicable, authentication);
+            return PreparedChange.of(
+                    () -> {
+                        log.apply();
+                        node.metrics.logConnections(applicable.get(NodeKeys.LOG_CONNECTIONS));
+                        node.metrics.hideUserNames(applicable.get(NodeKeys.LOG_HIDE_USER_NAMES));
+                        listeners.apply();
+                        cluster.apply();
+                    },
+                    PreparedChange.all(opened)::discard);
+        } catch (ConfigurationException invalid) {
+            opened.forEach(PreparedChange::discard);
+            throw invalid;
+        }
     }
 
     /** Applies the bridge settings of a reloaded configuration. */
@@ -37,14 +78,20 @@ record ReloadTargets(NodeParts node) implements Reload.Reloadable {
 
     @Override
     public void checkSinkChange(Configuration now) {
-        node.sinks.sinks().checkChange(now, node.settings.plugins().sinkExtensions());
+        node.sinks.sinks().checkChange(now, node.settings.plugins().sinkExtensions(functionsOf(now)));
+    }
+
+    private FunctionTable functionsOf(Configuration now) {
+        return node.settings.plugins().functionsOf(now);
     }
 
     @Override
     public Runnable prepareSinks(Configuration now) {
-        Runnable applySources = node.sources.prepare(now);
-        Runnable applySinks = node.sinks.prepare(now);
+        FunctionTable functions = functionsOf(now);
+        Runnable applySources = node.sources.prepare(now, functions);
+        Runnable applySinks = node.sinks.prepare(now, node.settings.plugins().sinkExtensions(functions));
         return () -> {
+            node.settings.plugins().use(functions);
             applySinks.run();
             applySources.run();
         };
@@ -52,7 +99,7 @@ record ReloadTargets(NodeParts node) implements Reload.Reloadable {
 
     @Override
     public Runnable prepareValidations(Configuration now) {
-        return node.validations.prepare(now);
+        return node.validations.prepare(now, functionsOf(now));
     }
 
     @Override
@@ -62,11 +109,15 @@ record ReloadTargets(NodeParts node) implements Reload.Reloadable {
 
     @Override
     public void changeRules(Configuration configuration) {
+        chain().changeRules(configuration);
+    }
+
+    private AuthenticatorChain chain() {
         AuthenticatorChain users = node.authenticatorChain;
         if (users == null) {
             throw new ConfigurationException("the node is still starting; retry when it is ready");
         }
-        users.changeRules(configuration);
+        return users;
     }
 
     @Override

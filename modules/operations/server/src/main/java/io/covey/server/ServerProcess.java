@@ -14,6 +14,7 @@ import io.covey.local.BucketMemoryTracker;
 import io.covey.observability.BrokerMetrics;
 import io.covey.observability.BuildInfo;
 import io.covey.pluginhost.Plugins;
+import io.covey.reload.PreparedChange;
 import io.covey.server.backend.Backend;
 import io.covey.server.backend.ClusterBackend;
 import io.covey.server.backend.LocalBackend;
@@ -114,6 +115,7 @@ public final class ServerProcess {
         server.useNextStartCheck(new NextStartCheck(
                 () -> {
                     update.run();
+                    reload.pollFiles();
                     return loader.apply(file.get(), Map.of());
                 },
                 configuration -> check(configuration, false),
@@ -276,6 +278,7 @@ public final class ServerProcess {
         private static List<String> openHosts(ListenerSettings listener, MqttListeners open) {
             Set<String> missing = open.missingAddresses().keySet();
             return listener.hosts().stream()
+                    .filter(host -> open.has(listener.name())) // a reload may be adding or removing it
                     .filter(host -> !missing.contains(listener.name() + "=" + host + ":" + open.port(listener.name())))
                     .toList();
         }
@@ -298,6 +301,11 @@ public final class ServerProcess {
             }
             LOG.info("ready; node={} afterMillis={}", settings.nodeName(), millis);
             systemd.ready(missing.isEmpty() ? "serving clients" : "started without the addresses " + missing);
+        }
+
+        @Override
+        public PreparedChange prepareLog(Configuration now) {
+            return logOutput.prepare(now);
         }
 
         @Override

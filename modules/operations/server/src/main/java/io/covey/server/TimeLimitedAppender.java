@@ -8,9 +8,9 @@ import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import io.covey.cluster.DaemonThreads;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -36,7 +36,7 @@ final class TimeLimitedAppender extends UnsynchronizedAppenderBase<ILoggingEvent
     private static final long BLOCKED_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final Logger root;
-    private final List<Appender<ILoggingEvent>> outputs = new ArrayList<>();
+    private final List<Appender<ILoggingEvent>> outputs = new CopyOnWriteArrayList<>();
     private final ExecutorService writer = new ThreadPoolExecutor(
             1,
             1,
@@ -67,6 +67,28 @@ final class TimeLimitedAppender extends UnsynchronizedAppenderBase<ILoggingEvent
         root.addAppender(appender);
         appender.outputs.forEach(root::detachAppender);
         return appender;
+    }
+
+    /**
+     * Replaces an output of the root logger, whether or not this appender is installed.
+     *
+     * @param close closes the previous output after its last line
+     */
+    static void replace(
+            LoggerContext context, Appender<ILoggingEvent> before, Appender<ILoggingEvent> next, Runnable close) {
+        Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
+        if (root.getAppender(TimeLimitedAppender.class.getSimpleName()) instanceof TimeLimitedAppender installed) {
+            installed.outputs.replaceAll(output -> output.equals(before) ? next : output);
+            try {
+                installed.writer.execute(close);
+            } catch (RejectedExecutionException blocked) {
+                root.warn("the previous log output is blocked, and stays open");
+            }
+        } else {
+            root.addAppender(next);
+            root.detachAppender(before);
+            close.run();
+        }
     }
 
     @Override

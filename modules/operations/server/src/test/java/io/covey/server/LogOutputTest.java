@@ -8,6 +8,7 @@ import ch.qos.logback.classic.joran.JoranConfigurator;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import io.covey.config.ConfigurationException;
 import io.covey.config.ConfigurationLoader;
+import io.covey.reload.PreparedChange;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
 
 class LogOutputTest {
@@ -60,6 +63,38 @@ class LogOutputTest {
                     .containsExactlyInAnyOrder("covey.log", "covey.log.1", "covey.log.2");
         }
         assertThat(Files.readString(file())).contains("line 199");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReloadChangesFormatAndFileWithoutLosingALine(boolean isTimeLimited) throws Exception {
+        LogOutput output = open(Map.of());
+        if (isTimeLimited) {
+            TimeLimitedAppender.install(context);
+        }
+        Path other = directory.resolve("other.log");
+
+        log.error("first");
+        reload(output, Map.of("log.file", file().toString(), "log.format", "json"))
+                .apply();
+        log.error("second");
+        reload(output, Map.of("log.file", other.toString())).discard();
+        log.error("third");
+        reload(output, Map.of("log.file", other.toString())).apply();
+        log.error("fourth");
+        reload(output, Map.of()).apply();
+        log.error("to the console");
+
+        assertThat(Files.readAllLines(file()))
+                .satisfiesExactly(
+                        line -> assertThat(line).endsWith("first"),
+                        line -> assertThat(line).startsWith("{").contains("second"),
+                        line -> assertThat(line).startsWith("{").contains("third"));
+        assertThat(Files.readAllLines(other)).singleElement().asString().endsWith("fourth");
+    }
+
+    private static PreparedChange reload(LogOutput output, Map<String, String> keys) {
+        return output.prepare(ConfigurationLoader.load(keys, "the test"));
     }
 
     @Test

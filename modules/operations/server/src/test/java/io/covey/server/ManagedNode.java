@@ -37,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -50,6 +51,9 @@ final class ManagedNode implements Environment, AutoCloseable {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final CompletableFuture<String> management = new CompletableFuture<>();
     private final List<Socket> clients = new ArrayList<>();
+    private final List<String> common;
+    private final List<String> all = new CopyOnWriteArrayList<>();
+    private final Reload reload;
     private final CoveyServer server;
     private volatile int port;
 
@@ -60,15 +64,17 @@ final class ManagedNode implements Environment, AutoCloseable {
     }
 
     ManagedNode(Path data, String... assignments) throws Exception {
-        List<String> all = new ArrayList<>(List.of(
-                "storage.directory=" + data, "management.port=0", "listeners.tcp.port=0", "node.event-loops=1"));
+        common =
+                List.of("storage.directory=" + data, "management.port=0", "listeners.tcp.port=0", "node.event-loops=1");
+        all.addAll(common);
         all.addAll(List.of(assignments));
         Configuration configuration = ConfigurationLoader.load(null, Map.of(), all);
         server = new CoveyServer(ServerSettings.of(configuration), this);
-        server.useRunningSettings(new Reload(
+        reload = new Reload(
                 overrides -> ConfigurationLoader.load(null, Map.of(), all, overrides),
                 server.reloadable(),
-                configuration));
+                configuration);
+        server.useRunningSettings(reload);
         Thread thread = new Thread(server::run, "managed-node");
         thread.setDaemon(true);
         thread.setUncaughtExceptionHandler((failed, cause) -> management.completeExceptionally(cause));
@@ -78,6 +84,18 @@ final class ManagedNode implements Environment, AutoCloseable {
 
     int port() {
         return port;
+    }
+
+    /** Replaces the assignments and reloads. Returns the keys that need a restart. */
+    List<String> reload(String... assignments) {
+        all.clear();
+        all.addAll(common);
+        all.addAll(List.of(assignments));
+        return reload.reload();
+    }
+
+    void pollFiles() {
+        reload.pollFiles();
     }
 
     boolean isReady() {

@@ -148,7 +148,7 @@ final class AddressReader {
             return ClientCertificate.read(new CertificateFiles(
                     Path.of(certificate),
                     key.isEmpty() ? null : Path.of(key),
-                    configuration.text(BridgeKeys.KEY_PASSWORD.named(name))));
+                    configuration.get(BridgeKeys.KEY_PASSWORD.named(name))));
         } catch (CertificateException error) {
             boolean ofKey = error.isOfKeyFile() && !key.isEmpty();
             throw configuration.unusable(

@@ -97,7 +97,7 @@ public final class KafkaLog implements RecordLog {
         return log;
     }
 
-    private Map<String, Object> consumerProperties() {
+    Map<String, Object> consumerProperties() {
         Map<String, String> own = connection.passedThrough();
         Map<String, Object> properties = connection.common();
         properties.put(ConsumerConfig.KEY_DESERIALIZER_CLASS_CONFIG, ByteArrayDeserializer.class);

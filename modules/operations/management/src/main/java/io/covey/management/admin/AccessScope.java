@@ -15,22 +15,22 @@ import java.util.stream.Stream;
 final class AccessScope {
     private final AuthenticatorChain chain;
     private final Users users;
-    private final Configuration started;
-    private final List<String> withPasswordFile;
-    private final List<String> withAclFile;
-    private final List<String> withPlugins;
 
-    /** @param started the configuration at startup, since the keys of listeners are not reloadable */
-    AccessScope(AuthenticatorChain chain, Users users, Configuration started) {
+    AccessScope(AuthenticatorChain chain, Users users) {
         this.chain = chain;
         this.users = users;
-        this.started = started;
-        this.withPasswordFile = listenersWith(started, ListenerKeys.PASSWORD_FILE);
-        this.withAclFile = listenersWith(started, ListenerKeys.ACCESS_FILE);
-        this.withPlugins = listenersWith(started, ListenerKeys.AUTH_PLUGINS);
     }
 
-    private static List<String> listenersWith(Configuration configuration, Key<?> key) {
+    private List<String> withPasswordFile() {
+        return listenersWith(ListenerKeys.PASSWORD_FILE);
+    }
+
+    private List<String> withPlugins() {
+        return listenersWith(ListenerKeys.AUTH_PLUGINS);
+    }
+
+    private List<String> listenersWith(Key<?> key) {
+        Configuration configuration = chain.configuration();
         return configuration.listeners().stream()
                 .map(Configuration.Listener::name)
                 .filter(name -> !configuration.text(key.named(name)).isEmpty())
@@ -40,7 +40,7 @@ final class AccessScope {
     /** Returns the node-wide password file, followed by those of the listeners. */
     Stream<PasswordFile> files() {
         return Stream.concat(
-                Stream.of(chain.passwordFile()), withPasswordFile.stream().map(chain::passwordFile));
+                Stream.of(chain.passwordFile()), withPasswordFile().stream().map(chain::passwordFile));
     }
 
     /** Returns the first password file that has the user, or else the node-wide one. */
@@ -51,16 +51,16 @@ final class AccessScope {
     /** Returns the warnings for new passwords of these users. */
     List<String> ofPasswords(List<String> names) {
         List<String> recreated = names.stream().filter(users::isRecreated).toList();
-        if (recreated.isEmpty() || withPasswordFile.isEmpty()) {
-            return ofIgnoredPasswords(withPasswordFile);
+        if (recreated.isEmpty() || withPasswordFile().isEmpty()) {
+            return ofIgnoredPasswords(withPasswordFile());
         }
         List<String> warnings =
-                new ArrayList<>(ofIgnoredPasswords(recreated.size() < names.size() ? withPasswordFile : List.of()));
-        for (String listener : withPasswordFile) {
+                new ArrayList<>(ofIgnoredPasswords(recreated.size() < names.size() ? withPasswordFile() : List.of()));
+        for (String listener : withPasswordFile()) {
             warnings.add("the listener '" + listener + "' ignores stored passwords, and still refuses the deleted user "
                     + subject(recreated)
                     + "; to allow it there, set a new password in "
-                    + started.get(ListenerKeys.PASSWORD_FILE.named(listener))
+                    + chain.configuration().get(ListenerKeys.PASSWORD_FILE.named(listener))
                     + " with `covey passwd`, run `covey users reset`, and add the user again");
         }
         warnings.addAll(ofOldNodes());
@@ -86,32 +86,32 @@ final class AccessScope {
 
     /** Returns whether a user can authenticate without a stored password or a password file. */
     boolean hasExternalUsers() {
-        return chain.hasExternalUsers() || !withPlugins.isEmpty();
+        return chain.hasExternalUsers() || !withPlugins().isEmpty();
     }
 
     private List<String> ofIgnoredPasswords(List<String> listenersWithFile) {
         Stream<String> ofFiles = listenersWithFile.stream()
                 .map(name -> "the listener '" + name + "' ignores stored passwords, and still accepts those in "
-                        + started.get(ListenerKeys.PASSWORD_FILE.named(name))
+                        + chain.configuration().get(ListenerKeys.PASSWORD_FILE.named(name))
                         + "; change that file with `covey passwd`");
         return Stream.concat(
                         ofFiles,
-                        withPlugins.stream()
+                        withPlugins().stream()
                                 .map(name -> "the listener '" + name
                                         + "' ignores stored passwords, because it has auth-plugins"))
                 .toList();
     }
 
     List<String> ofRules() {
-        return withAclFile.stream()
+        return listenersWith(ListenerKeys.ACCESS_FILE).stream()
                 .map(name -> "the listener '" + name + "' ignores these rules, and uses only those in "
-                        + started.get(ListenerKeys.ACCESS_FILE.named(name)))
+                        + chain.configuration().get(ListenerKeys.ACCESS_FILE.named(name)))
                 .toList();
     }
 
     List<String> ofUserRules() {
         List<String> warnings = new ArrayList<>(ofRules());
-        if (!started.get(AccessKeys.HTTP_URL).isEmpty()) {
+        if (!chain.configuration().get(AccessKeys.HTTP_URL).isEmpty()) {
             warnings.add("access.http.url is not asked about a user who has rules or roles and authenticates with a"
                     + " password of Covey, so its clients may gain access");
         }
@@ -149,7 +149,8 @@ final class AccessScope {
     }
 
     private List<String> ofOldNodes() {
-        return users.mayHaveOldNodes() && (chain.hasExternalUsers() || !withPasswordFile.isEmpty())
+        return users.mayHaveOldNodes()
+                        && (chain.hasExternalUsers() || !withPasswordFile().isEmpty())
                 ? List.of("the cluster's upgrade is not complete: nodes of Covey 0.1 apply this only to clients that"
                         + " authenticate with a stored password or auth.password-file")
                 : List.of();

@@ -68,7 +68,7 @@ public final class OverrideRoutes implements Routes {
     public OverrideRoutes(
             AdminRequests requests, RunningSettings settings, SettingsRoutes unreplicated, AuthenticatorChain chain) {
         this.chain = chain;
-        this.scope = new AccessScope(chain, requests.state.users(), requests.started);
+        this.scope = new AccessScope(chain, requests.state.users());
         this.requests = requests;
         this.overrides = requests.state.overrides();
         this.settings = settings;

@@ -29,7 +29,7 @@ public final class TenantAccounts {
     public TenantAccounts(AdminRequests requests, AuthenticatorChain chain) {
         this.requests = requests;
         this.users = requests.state.users();
-        this.scope = new AccessScope(chain, users, requests.started);
+        this.scope = new AccessScope(chain, users);
         this.attribute = requests.started.get(TenantKeys.ATTRIBUTE);
     }
 

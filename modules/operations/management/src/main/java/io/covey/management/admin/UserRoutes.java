@@ -61,7 +61,7 @@ public final class UserRoutes implements Routes {
         this.clusterRpc = clusterRpc;
         this.chain = chain;
         this.users = requests.state.users();
-        this.scope = new AccessScope(chain, users, requests.started);
+        this.scope = new AccessScope(chain, users);
         clusterRpc.on(
                 HAS_USER,
                 (request, reply) ->
@@ -86,7 +86,7 @@ public final class UserRoutes implements Routes {
 
     private AuthenticationChains chains() {
         return new AuthenticationChains(
-                requests.started.listeners().stream()
+                chain.configuration().listeners().stream()
                         .map(Configuration.Listener::name)
                         .map(name -> new ListenerChain(name, chain.methods(name), chain.allowsAnonymous(name)))
                         .toList(),

@@ -22,14 +22,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Supplier;
 
 /** The rule tester, which evaluates a SQL rule on one message without publishing it. */
 public final class RuleRoutes implements Routes {
 
     private final String nodeName;
-    private final FunctionTable functions;
+    private final Supplier<FunctionTable> functions;
 
-    public RuleRoutes(String nodeName, FunctionTable functions) {
+    public RuleRoutes(String nodeName, Supplier<FunctionTable> functions) {
         this.functions = functions;
         this.nodeName = nodeName;
     }
@@ -76,7 +77,7 @@ public final class RuleRoutes implements Routes {
     private RuleOutcome evaluate(String sql, RuleInput input) {
         List<String> rows = new ArrayList<>();
         try {
-            Rule rule = Rule.parse(sql, functions);
+            Rule rule = Rule.parse(sql, functions.get());
             for (Row row : rule.evaluate(input)) {
                 rows.add(
                         new String(row.toJson(), StandardCharsets.UTF_8)); // as text, so that no client rounds a number

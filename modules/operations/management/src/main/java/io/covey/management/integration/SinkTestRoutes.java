@@ -11,14 +11,15 @@ import io.covey.management.http.Routes;
 import io.covey.sink.SinkSettings;
 import io.covey.targets.SinkExtensions;
 import io.vertx.ext.web.Router;
+import java.util.function.Supplier;
 
 /** The route that tests a sink, which need not be saved yet. */
 public final class SinkTestRoutes implements Routes {
     private final String node;
     private final RunningSettings settings;
-    private final SinkExtensions extensions;
+    private final Supplier<SinkExtensions> extensions;
 
-    public SinkTestRoutes(String node, RunningSettings settings, SinkExtensions extensions) {
+    public SinkTestRoutes(String node, RunningSettings settings, Supplier<SinkExtensions> extensions) {
         this.extensions = extensions;
         this.node = node;
         this.settings = settings;
@@ -32,7 +33,7 @@ public final class SinkTestRoutes implements Routes {
     private void test(TestRequest request, Reply<TestResult> reply) {
         ConnectionTests.requireFullKeys("sinks", request);
         ConnectionTests.run(settings, request, reply, configuration -> {
-            SinkSettings sink = SinkSettings.all(configuration, extensions).stream()
+            SinkSettings sink = SinkSettings.all(configuration, extensions.get()).stream()
                     .filter(each -> each.name().equals(request.name()))
                     .findFirst()
                     .orElseThrow(() -> ConnectionTests.notFound("sink", request));

@@ -11,6 +11,7 @@ import io.covey.management.http.Routes;
 import io.covey.rules.expression.FunctionTable;
 import io.covey.source.SourceSettings;
 import io.vertx.ext.web.Router;
+import java.util.function.Supplier;
 
 /** The route that tests a source, which need not be saved yet. */
 public final class SourceTestRoutes implements Routes {
@@ -20,9 +21,9 @@ public final class SourceTestRoutes implements Routes {
 
     private final String node;
     private final RunningSettings settings;
-    private final FunctionTable functions;
+    private final Supplier<FunctionTable> functions;
 
-    public SourceTestRoutes(String node, RunningSettings settings, FunctionTable functions) {
+    public SourceTestRoutes(String node, RunningSettings settings, Supplier<FunctionTable> functions) {
         this.node = node;
         this.settings = settings;
         this.functions = functions;
@@ -36,7 +37,7 @@ public final class SourceTestRoutes implements Routes {
     private void test(TestRequest request, Reply<TestResult> reply) {
         ConnectionTests.requireFullKeys(SourceKeys.SECTION, request);
         ConnectionTests.run(settings, request, reply, configuration -> {
-            SourceSettings source = SourceSettings.all(configuration, functions).stream()
+            SourceSettings source = SourceSettings.all(configuration, functions.get()).stream()
                     .filter(each -> each.name().equals(request.name()))
                     .findFirst()
                     .orElseThrow(() -> ConnectionTests.notFound("source", request));

@@ -22,6 +22,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,14 +38,14 @@ public final class PayloadViews {
 
     private final Vertx vertx;
     private final RunningBroker broker;
-    private final List<NamedSchema> schemas;
+    private final Supplier<List<NamedSchema>> schemas;
     private final Map<String, Future<Birth>> births = new HashMap<>();
 
     private record Birth(SparkplugMetrics metrics, long publishedAtMillis) {}
 
     private record Decoded(@Nullable SparkplugView sparkplug, @Nullable DecodedPayload bySchema) {}
 
-    public PayloadViews(Vertx vertx, RunningBroker broker, List<NamedSchema> schemas) {
+    public PayloadViews(Vertx vertx, RunningBroker broker, Supplier<List<NamedSchema>> schemas) {
         this.vertx = vertx;
         this.broker = broker;
         this.schemas = schemas;
@@ -126,8 +127,10 @@ public final class PayloadViews {
     }
 
     private @Nullable DecodedPayload bySchema(String topic, byte[] payload) {
-        NamedSchema schema =
-                schemas.stream().filter(each -> each.matches(topic)).findFirst().orElse(null);
+        NamedSchema schema = schemas.get().stream()
+                .filter(each -> each.matches(topic))
+                .findFirst()
+                .orElse(null);
         if (schema == null || payload.length == 0) {
             return null;
         }

@@ -16,6 +16,7 @@ import io.covey.rpc.ClusterRpc;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The routes that start, show and cancel a rebalance. */
 public final class RebalanceRoutes implements Routes {
@@ -30,17 +31,26 @@ public final class RebalanceRoutes implements Routes {
             ClusterRpc rpc,
             Health health,
             Meters meters,
-            Configuration configuration) {
+            Supplier<Configuration> effective) {
+        Configuration configuration = effective.get();
         this.rebalancer = new Rebalancer(
                 new LocalParticipant(vertx, broker, rpc, health, meters),
-                configuration.get(ClusterKeys.REBALANCE).equals("auto"),
+                isAutomatic(configuration),
                 configuration.get(ClusterKeys.REBALANCE_RATE));
         meters.counter(
                 Metric.CONNECTIONS_REBALANCED); // exported from the start, so that rate() sees the first rebalance
         rpc.on(LocalParticipant.METHOD, rebalancer::handle);
         if (configuration.get(ClusterKeys.ENABLED)) {
-            vertx.setPeriodic(Rebalancer.TICK_MILLIS, timer -> rebalancer.tick());
+            vertx.setPeriodic(Rebalancer.TICK_MILLIS, timer -> {
+                Configuration now = effective.get();
+                rebalancer.configure(isAutomatic(now), now.get(ClusterKeys.REBALANCE_RATE));
+                rebalancer.tick();
+            });
         }
+    }
+
+    private static boolean isAutomatic(Configuration configuration) {
+        return configuration.get(ClusterKeys.REBALANCE).equals("auto");
     }
 
     @Override

@@ -25,8 +25,8 @@ final class Rebalancer {
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.management.Rebalancer");
 
     private final Participant self;
-    private final boolean automatic;
-    private final int defaultRate;
+    private boolean automatic;
+    private int defaultRate;
     private final AutoTrigger trigger = new AutoTrigger();
     private @Nullable Run latest;
     private List<String> loggedBlockers = List.of();
@@ -88,6 +88,12 @@ final class Rebalancer {
         self.broadcast(
                 new Request(Map.of(), 0, true),
                 report -> done.accept(report.toStatus(self.nodesDown(), report.latestRun())));
+    }
+
+    /** Applies reloaded settings. A running rebalance keeps its rate. */
+    void configure(boolean isAutomatic, int rate) {
+        automatic = isAutomatic;
+        defaultRate = rate;
     }
 
     /** Starts a rebalance, or reports why it cannot. A null rate means the configured one. */

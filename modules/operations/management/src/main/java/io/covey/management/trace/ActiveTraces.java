@@ -6,6 +6,7 @@ import io.vertx.core.Vertx;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -26,7 +27,7 @@ final class ActiveTraces implements NodeTracer.Sink {
 
     private final Vertx vertx;
     private final TraceSource source;
-    private final boolean hidesUserNames;
+    private final BooleanSupplier hidesUserNames;
     private final Map<String, ActiveTrace> byId = new HashMap<>();
     private volatile TraceRecorder[] recorders = NONE;
 
@@ -39,7 +40,7 @@ final class ActiveTraces implements NodeTracer.Sink {
         }
     }
 
-    ActiveTraces(Vertx vertx, ClusterRpc clusterRpc, TraceSource source, boolean hidesUserNames) {
+    ActiveTraces(Vertx vertx, ClusterRpc clusterRpc, TraceSource source, BooleanSupplier hidesUserNames) {
         this.hidesUserNames = hidesUserNames;
         this.vertx = vertx;
         this.source = source;
@@ -87,7 +88,8 @@ final class ActiveTraces implements NodeTracer.Sink {
         boolean wereAny = recorders.length > 0;
         recorders = byId.values().stream().map(followed -> followed.recorder).toArray(TraceRecorder[]::new);
         if (wereAny != recorders.length > 0) {
-            source.traceBy(wereAny ? null : new NodeTracer(source.clusterMillis(), hidesUserNames, this));
+            source.traceBy(
+                    wereAny ? null : new NodeTracer(source.clusterMillis(), hidesUserNames.getAsBoolean(), this));
         }
     }
 

@@ -15,6 +15,7 @@ import io.covey.protocol.topic.TopicFilters;
 import io.covey.rpc.ClusterRpc;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +37,7 @@ public final class TraceRoutes implements Routes {
 
     /** Creates the route and registers the RPC handler through which this node contributes to all traces. */
     public TraceRoutes(
-            Vertx vertx, ClusterRpc clusterRpc, TraceSource source, String nodeName, boolean hidesUserNames) {
+            Vertx vertx, ClusterRpc clusterRpc, TraceSource source, String nodeName, BooleanSupplier hidesUserNames) {
         this.vertx = vertx;
         this.clusterRpc = clusterRpc;
         this.source = source;

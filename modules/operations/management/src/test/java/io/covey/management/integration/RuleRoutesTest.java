@@ -18,7 +18,7 @@ class RuleRoutesTest {
 
     @BeforeEach
     void open() throws Exception {
-        port.open(new NamedOperators(), new RuleRoutes("a", FunctionTable.BUILT_IN));
+        port.open(new NamedOperators(), new RuleRoutes("a", () -> FunctionTable.BUILT_IN));
     }
 
     @AfterEach

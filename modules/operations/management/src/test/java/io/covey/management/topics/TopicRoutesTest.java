@@ -48,7 +48,7 @@ class TopicRoutesTest {
                         port.vertx,
                         new StartingBroker(),
                         port.clusterRpc,
-                        new PayloadViews(port.vertx, new StartingBroker(), List.of())));
+                        new PayloadViews(port.vertx, new StartingBroker(), List::of)));
 
         for (String path : List.of("retained", "retained?olderSeconds=5", "subscribe?filter=a")) {
             assertThat(port.get("/api/v1/" + path).getString("error"))
@@ -66,7 +66,7 @@ class TopicRoutesTest {
                         port.vertx,
                         new StartingBroker(),
                         port.clusterRpc,
-                        new PayloadViews(port.vertx, new StartingBroker(), List.of())));
+                        new PayloadViews(port.vertx, new StartingBroker(), List::of)));
 
         assertThat(port.get("/api/v1/retained").getString("error"))
                 .endsWith("unmet readiness conditions: replicas: 3 of 20 are missing");

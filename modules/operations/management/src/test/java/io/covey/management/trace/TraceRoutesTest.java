@@ -88,7 +88,7 @@ class TraceRoutesTest {
     }
 
     private void open() throws Exception {
-        port.open(new NamedOperators(), new TraceRoutes(port.vertx, port.clusterRpc, source, "kitchen", false));
+        port.open(new NamedOperators(), new TraceRoutes(port.vertx, port.clusterRpc, source, "kitchen", () -> false));
     }
 
     private Stream<String> read(String query) throws Exception {

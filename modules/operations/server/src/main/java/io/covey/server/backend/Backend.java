@@ -2,6 +2,7 @@ package io.covey.server.backend;
 
 import io.covey.broker.Node;
 import io.covey.broker.spi.BucketGateway;
+import io.covey.cluster.ClusterSettings;
 import io.covey.cluster.exclusion.ExclusionMonitor;
 import io.covey.cluster.replication.ReplicaTransfers;
 import io.covey.cluster.scaling.PartitionDrain;
@@ -61,6 +62,13 @@ public interface Backend {
 
     /** Returns the format version that this node writes. Thread-safe. */
     FormatStatus format();
+
+    /**
+     * Applies a raised {@code cluster.format-version}. Thread-safe; may block.
+     *
+     * @param cluster the reloaded settings, whose secret and certificate apply too; null for a standalone node
+     */
+    void reconfigure(int formatLimit, @Nullable ClusterSettings cluster);
 
     /** Returns the name of a member, or its incarnation number if the name is unknown. Thread-safe. */
     default String nameOf(long incarnation) {

@@ -56,6 +56,7 @@ public final class ClusterBackend implements Backend {
     private final BrokerMetrics metrics;
     private volatile @Nullable NodeStorage storage;
     private volatile @Nullable ClusterNode member;
+    private volatile @Nullable ClusterSettings reloaded;
     private volatile String startStep = "opening the data directory";
     private volatile boolean awaitsCopies;
     private boolean served;
@@ -120,6 +121,7 @@ public final class ClusterBackend implements Backend {
                         Runtime.getRuntime().halt(HALTED);
                     });
             member = started;
+            applyReloaded();
             if (opened != null) {
                 opened.listenForFull(started::storageFull);
                 opened.watchRecovery(() -> !started.waitsFor().isEmpty());
@@ -184,6 +186,21 @@ public final class ClusterBackend implements Backend {
         return running == null
                 ? FormatStatus.of(FormatVersion.OLDEST, cluster.formatLimit(), "the node is starting")
                 : running.format();
+    }
+
+    @Override
+    public void reconfigure(int formatLimit, @Nullable ClusterSettings now) {
+        reloaded = now;
+        applyReloaded();
+    }
+
+    /** A reload may precede the start of the member. */
+    private synchronized void applyReloaded() {
+        ClusterNode running = member;
+        ClusterSettings now = reloaded;
+        if (running != null && now != null) {
+            running.reconfigure(now);
+        }
     }
 
     @Override

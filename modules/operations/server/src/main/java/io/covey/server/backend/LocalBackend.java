@@ -4,6 +4,7 @@ import io.covey.broker.Node;
 import io.covey.broker.spi.BucketGateway;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.model.FormatVersion;
+import io.covey.cluster.ClusterSettings;
 import io.covey.control.EventLoop;
 import io.covey.control.FormatStatus;
 import io.covey.control.NodeLink;
@@ -49,6 +50,7 @@ public final class LocalBackend implements Backend {
     private volatile @Nullable Node node;
     private volatile long incarnation;
     private volatile FormatStatus format;
+    private boolean hasFormat;
 
     /**
      * @param kept the buckets of an in-memory node, one per partition; they hold the full state after this backend
@@ -117,18 +119,40 @@ public final class LocalBackend implements Backend {
         if (opened != null) {
             opened.watch(buckets().spill());
         }
-        int limit = format.limit();
+        useFormatLimit(format.limit(), true);
+        Vertx started = vertx(settings.shards(), VertxOptions.DEFAULT_WORKER_POOL_SIZE, mayPause);
+        vertx = started;
+        return started;
+    }
+
+    /** @param isStarting whether the buckets have just been opened; until then, the limit is only recorded */
+    private synchronized void useFormatLimit(int wanted, boolean isStarting) {
+        int limit = Math.max(wanted, format.limit());
+        hasFormat |= isStarting;
+        if (!hasFormat) {
+            format = FormatStatus.of(format.version(), limit, format.waitsFor());
+            return;
+        }
+        NodeStorage opened = storage;
         int version = opened == null ? limit : opened.raiseFormat(limit);
         format = FormatStatus.of(
                 version,
                 limit,
                 version < limit
-                        ? "the data directory was not writable at startup"
+                        ? "the data directory was not writable; restart the node"
                         : "this node has cluster.format-version=" + limit);
         buckets().setFormat(version);
-        Vertx started = vertx(settings.shards(), VertxOptions.DEFAULT_WORKER_POOL_SIZE, mayPause);
-        vertx = started;
-        return started;
+        Node current = node;
+        if (current != null) {
+            current.members(buckets().begin(incarnation));
+        }
+    }
+
+    @Override
+    public void reconfigure(int formatLimit, @Nullable ClusterSettings cluster) {
+        if (formatLimit > format.limit()) {
+            useFormatLimit(formatLimit, false);
+        }
     }
 
     @Override
@@ -155,7 +179,7 @@ public final class LocalBackend implements Backend {
     }
 
     @Override
-    public void beginIncarnation(long newIncarnation) {
+    public synchronized void beginIncarnation(long newIncarnation) {
         incarnation = newIncarnation;
         node = null;
     }
@@ -214,7 +238,7 @@ public final class LocalBackend implements Backend {
     }
 
     @Override
-    public void attach(Node attached) {
+    public synchronized void attach(Node attached) {
         node = attached;
         NodeStorage opened = storage;
         if (opened != null) {

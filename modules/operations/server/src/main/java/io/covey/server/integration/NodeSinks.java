@@ -14,6 +14,7 @@ import io.covey.sink.SinkSettings;
 import io.covey.sink.SinkStatus;
 import io.covey.sink.Sinks;
 import io.covey.storage.StorageException;
+import io.covey.targets.SinkExtensions;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
@@ -150,8 +151,8 @@ public final class NodeSinks {
      *
      * @throws ConfigurationException if they cannot be applied
      */
-    public synchronized Runnable prepare(Configuration now) {
-        List<SinkSettings> changed = SinkSettings.all(now, settings.plugins().sinkExtensions());
+    public synchronized Runnable prepare(Configuration now, SinkExtensions extensions) {
+        List<SinkSettings> changed = SinkSettings.all(now, extensions);
         configured |= !changed.isEmpty();
         try {
             readDataId();

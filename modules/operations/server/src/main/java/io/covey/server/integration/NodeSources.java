@@ -4,6 +4,7 @@ import io.covey.config.Configuration;
 import io.covey.deadletter.DeadLetterMonitor;
 import io.covey.observability.Metric;
 import io.covey.observability.SinkMetrics;
+import io.covey.rules.expression.FunctionTable;
 import io.covey.server.settings.ServerSettings;
 import io.covey.source.SourceSettings;
 import io.covey.source.SourceStatus;
@@ -23,11 +24,9 @@ public final class NodeSources {
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.server.NodeSources");
     private static final int SUSPEND_SECONDS_MAX = 3;
 
-    private final ServerSettings settings;
     private final Sources sources;
 
     public NodeSources(ServerSettings settings, DeadLetterMonitor deadLetters, SourceStore store) {
-        this.settings = settings;
         this.sources = new Sources(
                 settings.sources(),
                 new Sources.Environment(
@@ -76,9 +75,8 @@ public final class NodeSources {
      *
      * @throws io.covey.config.ConfigurationException if they are invalid
      */
-    public Runnable prepare(Configuration now) {
-        List<SourceSettings> changed =
-                SourceSettings.all(now, settings.plugins().functions());
+    public Runnable prepare(Configuration now, FunctionTable functions) {
+        List<SourceSettings> changed = SourceSettings.all(now, functions);
         return () -> sources.configure(changed);
     }
 

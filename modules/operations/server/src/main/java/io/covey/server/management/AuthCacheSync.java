@@ -46,6 +46,11 @@ public final class AuthCacheSync {
      * share entries.
      */
     public static VerifiedPasswordCache passwords(@Nullable ClusterSettings cluster) {
+        return VerifiedPasswordCache.of(keysOf(cluster));
+    }
+
+    /** Returns the keys of the password cache, which are none without a cluster secret. */
+    public static List<byte[]> keysOf(@Nullable ClusterSettings cluster) {
         List<byte[]> keys = new ArrayList<>();
         if (cluster != null && cluster.secret() != null) {
             keys.add(key(cluster.secret().text(), cluster.clusterName()));
@@ -54,7 +59,7 @@ public final class AuthCacheSync {
                 keys.add(key(former, cluster.clusterName()));
             }
         }
-        return VerifiedPasswordCache.of(keys);
+        return keys;
     }
 
     private static byte[] key(String secret, String clusterName) {

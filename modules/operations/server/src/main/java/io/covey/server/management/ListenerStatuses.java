@@ -9,15 +9,16 @@ import io.covey.wire.MqttListeners;
 import io.covey.wire.settings.ListenerSettings;
 import io.covey.wire.settings.TlsSettings;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Describes this node's listeners for the REST API. Thread-safe. */
 final class ListenerStatuses {
-    private final ServerSettings settings;
+    private final Supplier<ServerSettings> active;
     private volatile @Nullable MqttListeners open;
 
-    ListenerStatuses(ServerSettings settings) {
-        this.settings = settings;
+    ListenerStatuses(Supplier<ServerSettings> active) {
+        this.active = active;
     }
 
     /** Sets the open listeners, or null when they close. */
@@ -26,12 +27,16 @@ final class ListenerStatuses {
     }
 
     List<ListenerRoutes.Status> all() {
-        return settings.listeners().stream().map(this::status).toList();
+        ServerSettings settings = active.get();
+        return settings.listeners().stream()
+                .map(listener -> status(settings, listener))
+                .toList();
     }
 
-    private ListenerRoutes.Status status(ListenerSettings listener) {
-        MqttListeners bound = open;
+    private ListenerRoutes.Status status(ServerSettings settings, ListenerSettings listener) {
         String name = listener.name();
+        MqttListeners all = open;
+        MqttListeners bound = all != null && all.has(name) ? all : null;
         int port = bound == null ? listener.port() : bound.port(name);
         TlsSettings tls = listener.tls();
         return new ListenerRoutes.Status(

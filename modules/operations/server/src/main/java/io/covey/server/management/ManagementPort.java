@@ -138,7 +138,8 @@ public final class ManagementPort {
             NodeGroups groups,
             Sources sources,
             Validations validations,
-            Backend backend) {
+            Backend backend,
+            Supplier<ServerSettings> activeListeners) {
         this.administration = administration;
         this.sinks = sinks;
         this.groups = groups;
@@ -149,11 +150,11 @@ public final class ManagementPort {
         this.vertx = vertx;
         this.settings = settings;
         this.metrics = metrics;
-        this.listeners = new ListenerStatuses(settings);
+        this.listeners = new ListenerStatuses(activeListeners);
         this.localToken = new LocalToken(settings.configuration());
         metrics.addBackups(
                 administration.state().lastBackup()::ageSeconds,
-                settings.configuration().seconds(StorageKeys.BACKUP_MAX_AGE),
+                () -> effectiveConfiguration().seconds(StorageKeys.BACKUP_MAX_AGE),
                 settings.configuration().get(NodeKeys.DRILL));
     }
 
@@ -322,8 +323,8 @@ public final class ManagementPort {
         Supplier<SpillUsage> spill = () -> NodeStorage.usage(backend.spill());
         ExpectedNodes roster = roster(rpc, node);
         ValidationReports reports = new ValidationReports(rpc, validations, node::clusterMillis);
-        PayloadViews payloads =
-                new PayloadViews(vertx, node, settings.plugins().functions().schemas());
+        PayloadViews payloads = new PayloadViews(
+                vertx, node, () -> settings.plugins().functions().schemas());
         TopicRoutes topics = new TopicRoutes(vertx, node, rpc, payloads);
         ClusterRoutes status = new ClusterRoutes(
                 cluster,
@@ -341,16 +342,12 @@ public final class ManagementPort {
         List<Routes> all = new ArrayList<>(List.of(
                 new DashboardRoutes(),
                 new ManualRoutes(),
-                new TraceRoutes(
-                        vertx,
-                        rpc,
-                        node,
-                        settings.nodeName(),
-                        settings.configuration().get(NodeKeys.LOG_HIDE_USER_NAMES)),
+                new TraceRoutes(vertx, rpc, node, settings.nodeName(), () -> effectiveConfiguration()
+                        .get(NodeKeys.LOG_HIDE_USER_NAMES)),
                 new ExplainRoutes(vertx, rpc, histories, node, node, metrics, sinks, reports, load),
                 new OpenApiRoutes(settings.nodeName(), cluster),
                 status,
-                new RebalanceRoutes(vertx, node, rpc, health, metrics.meters(), settings.configuration()),
+                new RebalanceRoutes(vertx, node, rpc, health, metrics.meters(), this::effectiveConfiguration),
                 new NodeRemovalRoutes(vertx, node, backend::removeNode),
                 new BridgeRoutes(rpc, metrics, bridges, changeable),
                 DeadLetterRoutes.ofBridges(node, bridgeDeadLetters),
@@ -365,7 +362,7 @@ public final class ManagementPort {
                 new ListenerRoutes(rpc, listeners::all),
                 new BackupRoutes(vertx, backup, administration.state(), metrics.meters()),
                 new ClientRoutes(vertx, node, rpc, metrics.history(), histories, health, payloads),
-                new RuleRoutes(settings.nodeName(), settings.plugins().functions()),
+                new RuleRoutes(settings.nodeName(), settings.plugins()::functions),
                 new RefusalRoutes(histories)));
         RunningSettings changed = changeable;
         AdminRequests requests =
@@ -376,10 +373,8 @@ public final class ManagementPort {
         OverrideRoutes overrides = null;
         if (changed != null) {
             SettingsRoutes unreplicated = new SettingsRoutes(vertx, settings.nodeName(), rpc, roster, changed);
-            all.add(new SinkTestRoutes(
-                    settings.nodeName(), changed, settings.plugins().sinkExtensions()));
-            all.add(new SourceTestRoutes(
-                    settings.nodeName(), changed, settings.plugins().functions()));
+            all.add(new SinkTestRoutes(settings.nodeName(), changed, settings.plugins()::sinkExtensions));
+            all.add(new SourceTestRoutes(settings.nodeName(), changed, settings.plugins()::functions));
             overrides = new OverrideRoutes(requests, changed, unreplicated, administration.chain());
             all.addAll(List.of(
                     overrides,
@@ -456,11 +451,16 @@ public final class ManagementPort {
         return hosts().get(0) + ":" + port;
     }
 
-    /** Reloads the user and token files immediately if they have changed. Blocks on disk I/O. */
+    /** Reloads the users, tokens and credentials immediately if they have changed. Blocks on disk I/O. */
     public void refresh() {
         ManagementUsers opened = users;
         if (opened != null) {
             opened.refresh();
+        }
+        settings.management().refreshCertificate();
+        OidcProvider provider = oidc;
+        if (provider != null) {
+            provider.refresh();
         }
     }
 

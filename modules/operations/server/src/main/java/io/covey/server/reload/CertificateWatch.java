@@ -14,20 +14,26 @@ public final class CertificateWatch {
     /** The interval at which certificate files are checked for changes. */
     private static final long POLL_MILLIS = 10_000;
 
-    private final ServerSettings settings;
+    private final ActiveListeners listeners;
+    private final ActiveCluster cluster;
     private final NodeBridges bridges;
     private final CertificateExpiryLog log = new CertificateExpiryLog(InstantSource.system());
 
-    private CertificateWatch(ServerSettings settings, NodeBridges bridges) {
-        this.settings = settings;
+    private CertificateWatch(ActiveListeners listeners, ActiveCluster cluster, NodeBridges bridges) {
+        this.listeners = listeners;
+        this.cluster = cluster;
         this.bridges = bridges;
     }
 
     /** Starts the periodic check. The first check runs on the calling thread and blocks on disk I/O. */
-    public static void start(ServerSettings settings, NodeBridges bridges, BrokerMetrics metrics, Vertx timers) {
-        ListenerCertificates.registerMetrics(settings.listeners(), metrics);
-        EventBusCertificate.registerMetrics(settings.cluster(), metrics);
-        CertificateWatch watch = new CertificateWatch(settings, bridges);
+    public static CertificateWatch start(
+            ActiveListeners listeners,
+            ActiveCluster cluster,
+            NodeBridges bridges,
+            BrokerMetrics metrics,
+            Vertx timers) {
+        EventBusCertificate.registerMetrics(cluster::settings, metrics);
+        CertificateWatch watch = new CertificateWatch(listeners, cluster, bridges);
         watch.poll();
         timers.setPeriodic(
                 POLL_MILLIS,
@@ -35,12 +41,15 @@ public final class CertificateWatch {
                     watch.poll();
                     return null;
                 }));
+        return watch;
     }
 
-    private void poll() {
+    /** Reloads the certificates that have changed. Blocks on disk I/O. */
+    public synchronized void poll() {
+        ServerSettings settings = listeners.settings();
         ListenerCertificates.refresh(settings.listeners());
         ListenerCertificates.warn(settings.listeners(), log);
-        EventBusCertificate.warn(settings.cluster(), settings.configuration(), log);
+        EventBusCertificate.warn(cluster.settings(), settings.configuration(), log);
         settings.management().warn(log); // ManagementPort reloads this certificate
         bridges.refresh(log);
     }

@@ -7,6 +7,9 @@ import io.covey.config.ConfigurationException;
 import io.covey.config.Key;
 import io.covey.config.NodeKeys;
 import io.covey.management.admin.RunningSettings;
+import io.covey.reload.FileChecksum;
+import io.covey.reload.PreparedChange;
+import io.covey.reload.ReloadScope;
 import io.covey.server.settings.Drill;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,6 +21,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,8 +38,17 @@ public final class Reload implements Runnable, RunningSettings {
     private final Reloadable target;
     private final boolean isDrill;
 
-    /** The active value of each key: the startup value, except for the ACL keys, which a reload updates. */
-    private final Map<String, String> started = new HashMap<>();
+    /** The keys whose files no component watches, so that {@link #pollFiles} does. */
+    private static final Pattern POLLED_FILE = Pattern.compile(
+            "schemas\\..*\\.descriptor-file|cluster\\.event-bus\\..*-file|(sinks|sources)\\.[^.]+\\.properties-file");
+
+    /** The active values of the ACL keys. */
+    private final Map<String, String> activeRules = new HashMap<>();
+
+    /** The active value of every key, and the keys of the last applied configuration that differ from it. */
+    private ReloadScope scope;
+
+    private List<String> appliedFiles;
 
     /** The runtime overrides that the cluster stores. */
     private Map<String, String> stored = Map.of();
@@ -47,10 +61,10 @@ public final class Reload implements Runnable, RunningSettings {
 
     /** The node to which changed settings are applied. */
     public interface Reloadable {
-        /** Reloads the user files. */
+        /** Reloads the user files and the certificates. */
         void reloadUsers();
 
-        /** Throws a {@link ConfigurationException} if a file with users, keys or tokens is invalid. */
+        /** Throws a {@link ConfigurationException} if a file with users, keys or certificates is invalid. */
         void checkUsers();
 
         /** Applies the bridge settings, or throws a {@link ConfigurationException}. */
@@ -70,6 +84,20 @@ public final class Reload implements Runnable, RunningSettings {
             return () -> {};
         }
 
+        /**
+         * Prepares the log, authentication, listeners and cluster credentials, or throws a {@link ConfigurationException}.
+         *
+         * @param applicable the wanted configuration, with the running values of the keys that need a restart
+         */
+        default PreparedChange prepareNode(Configuration wanted, Configuration applicable) {
+            return PreparedChange.NONE;
+        }
+
+        /** Returns the keys whose files have changed, but are read only at startup. */
+        default List<String> changedStartupFiles() {
+            return List.of();
+        }
+
         /** Applies the ACL rules, or throws a {@link ConfigurationException}. */
         void changeRules(Configuration now);
 
@@ -86,7 +114,9 @@ public final class Reload implements Runnable, RunningSettings {
         this.target = target;
         this.effective = started;
         this.isDrill = started.get(NodeKeys.DRILL);
-        started.keys().forEach(key -> this.started.put(key, started.text(key)));
+        this.scope = new ReloadScope(started, List.of());
+        this.appliedFiles = checksums(started);
+        RULES.forEach(key -> activeRules.put(key.name(), started.text(key)));
         setLevel(started);
     }
 
@@ -116,7 +146,9 @@ public final class Reload implements Runnable, RunningSettings {
             // The watcher of access.file waits until the file is stable, and reports errors only to the log.
             apply(now, !now.get(AccessKeys.FILE).isEmpty());
             findHiddenKeys(key -> true);
-            List<String> later = restartRequired(now);
+            List<String> later = Stream.concat(scope.restartRequired().stream(), target.changedStartupFiles().stream())
+                    .distinct()
+                    .toList();
             if (!later.isEmpty()) {
                 LOG.warn("changed settings require a restart; keys={}", String.join(", ", later));
             }
@@ -130,25 +162,50 @@ public final class Reload implements Runnable, RunningSettings {
         }
     }
 
-    private List<String> restartRequired(Configuration now) {
-        Set<String> keys = new TreeSet<>(started.keySet());
-        keys.addAll(now.keys());
-        return keys.stream()
-                .filter(key -> !Configuration.isChangeable(key) && (!now.keys().contains(key) || isChanged(now, key)))
-                .toList();
+    /**
+     * Applies changed descriptors, Kafka properties and event bus certificates, without reading the configuration file.
+     * Blocks.
+     *
+     * @throws ConfigurationException if one is invalid; the next call retries
+     */
+    public synchronized void pollFiles() {
+        if (!checksums(scope.applicable()).equals(appliedFiles)) {
+            apply(effective, false);
+        }
     }
 
-    private boolean isChanged(Configuration now, String key) {
-        return !Objects.equals(now.text(key), started.get(key));
+    private static List<String> checksums(Configuration configuration) {
+        return configuration.keys().stream()
+                .filter(POLLED_FILE.asMatchPredicate())
+                .map(key -> FileChecksum.of(configuration.text(key)))
+                .toList();
     }
 
     /** Applies a configuration completely, or not at all. */
     private void apply(Configuration now, boolean rereadRules) {
         Configuration before = effective;
+        ReloadScope next = ReloadScope.of(scope.applicable(), now);
+        List<String> files = checksums(next.applicable());
         Runnable applyValidations = target.prepareValidations(now);
         Runnable applyGroups = target.prepareGroups(now);
         Runnable applySinks = target.prepareSinks(now);
-        target.reconfigureBridges(now);
+        PreparedChange node = target.prepareNode(now, next.applicable());
+        try {
+            target.reconfigureBridges(now);
+            useOrRevert(now, before, rereadRules);
+        } catch (ConfigurationException invalid) {
+            node.discard();
+            throw invalid;
+        }
+        applyValidations.run();
+        applyGroups.run();
+        applySinks.run(); // only now, because a rule that was removed for a moment would have missed messages
+        node.apply(); // last, so that the clients of a new listener meet the new rules
+        scope = next;
+        appliedFiles = files;
+    }
+
+    private void useOrRevert(Configuration now, Configuration before, boolean rereadRules) {
         try {
             use(now, rereadRules);
         } catch (ConfigurationException invalid) {
@@ -156,9 +213,6 @@ public final class Reload implements Runnable, RunningSettings {
             use(before, false);
             throw invalid;
         }
-        applyValidations.run();
-        applyGroups.run();
-        applySinks.run(); // last, because a rule that was removed for a moment would have missed messages
     }
 
     /**
@@ -166,9 +220,9 @@ public final class Reload implements Runnable, RunningSettings {
      * that a lowered queue limit has dropped cannot be restored.
      */
     private void use(Configuration now, boolean rereadRules) {
-        if (rereadRules || RULES.stream().anyMatch(key -> isChanged(now, key.name()))) {
+        if (rereadRules || RULES.stream().anyMatch(key -> !now.text(key).equals(activeRules.get(key.name())))) {
             target.changeRules(now);
-            RULES.forEach(key -> started.put(key.name(), now.text(key)));
+            RULES.forEach(key -> activeRules.put(key.name(), now.text(key)));
             if (RULES.stream().allMatch(key -> now.text(key).isEmpty())) {
                 LOG.warn("the last configured ACL rule was removed; access.rules and access.file restrict no client");
             } else {
@@ -284,8 +338,8 @@ public final class Reload implements Runnable, RunningSettings {
         for (String key : keys) {
             if (!Configuration.isChangeable(key)) {
                 throw new ConfigurationException(
-                        key + ": this key cannot be changed at runtime; set it in the configuration file and restart"
-                                + " the node");
+                        key + ": this key cannot be changed at runtime; set it in the configuration file and "
+                                + (Configuration.isReloadable(key) ? "run `covey reload`" : "restart the node"));
             }
         }
     }

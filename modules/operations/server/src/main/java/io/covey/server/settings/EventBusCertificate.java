@@ -22,12 +22,10 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Loads the certificate that authenticates this node on the event bus. It is read only at startup, because Vert.x
- * cannot reload it.
- */
+/** Loads the certificate that authenticates this node on the event bus. */
 public final class EventBusCertificate {
     /** The value of the metric's listener label. It cannot collide with a listener name, which never contains a dot. */
     private static final String METRIC_LABEL = "cluster.event-bus";
@@ -62,18 +60,22 @@ public final class EventBusCertificate {
     }
 
     /** Registers the metric for the certificate's expiry. */
-    public static void registerMetrics(@Nullable ClusterSettings cluster, BrokerMetrics metrics) {
-        ClusterSettings.EventBusTls tls = cluster == null ? null : cluster.tls();
-        if (tls != null) {
-            metrics.addCertificate(METRIC_LABEL, tls::expires);
+    public static void registerMetrics(Supplier<@Nullable ClusterSettings> active, BrokerMetrics metrics) {
+        if (tlsOf(active.get()) != null) {
+            metrics.addCertificate(METRIC_LABEL, () -> Objects.requireNonNull(tlsOf(active.get()))
+                    .expires());
         }
+    }
+
+    private static ClusterSettings.@Nullable EventBusTls tlsOf(@Nullable ClusterSettings cluster) {
+        return cluster == null ? null : cluster.tls();
     }
 
     /** Logs a warning if the certificate has expired or expires soon. */
     public static void warn(@Nullable ClusterSettings cluster, Configuration configuration, CertificateExpiryLog log) {
-        ClusterSettings.EventBusTls tls = cluster == null ? null : cluster.tls();
+        ClusterSettings.EventBusTls tls = tlsOf(cluster);
         if (tls != null) {
-            String files = configuration.text(CERTIFICATE) + " (loaded only at startup)";
+            String files = configuration.text(CERTIFICATE);
             log.check("the event bus", files, tls.expires(), "the other nodes reject it");
         }
     }

@@ -132,7 +132,7 @@ public final class ListenerCertificates {
         CertificateFiles first = new CertificateFiles(
                 Path.of(certificate),
                 key.isEmpty() ? null : Path.of(key),
-                configuration.text(ListenerKeys.KEY_PASSWORD.named(name)));
+                configuration.get(ListenerKeys.KEY_PASSWORD.named(name)));
         ServerCertificates alone;
         try {
             alone = ServerCertificates.read(first, List.of());

@@ -32,7 +32,7 @@ public final class ManagementEndpoint {
             return ServerCertificate.read(new CertificateFiles(
                     Path.of(certificate),
                     key.isEmpty() ? null : Path.of(key),
-                    configuration.text(ManagementKeys.KEY_PASSWORD)));
+                    configuration.get(ManagementKeys.KEY_PASSWORD)));
         } catch (CertificateException error) {
             Key<String> named = error.isOfKeyFile() && !key.isEmpty() ? KEY : CERTIFICATE;
             throw configuration.unusable(named, error);

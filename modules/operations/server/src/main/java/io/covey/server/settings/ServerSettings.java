@@ -134,6 +134,61 @@ public record ServerSettings(
                 SourceSettings.all(configuration, plugins.functions()));
     }
 
+    /**
+     * Returns these settings with the listeners of a reloaded configuration. Those that exist already keep their loaded
+     * certificates. Throws a {@link ConfigurationException} if any listener is invalid.
+     */
+    public ServerSettings withListenersOf(Configuration now) {
+        PortConflicts.check(now);
+        List<ListenerSettings> read = ListenerReader.read(now);
+        ListenerReader.rejectUnprotected(now, read);
+        return withListeners(
+                now,
+                read.stream()
+                        .map(each -> listeners.stream()
+                                .filter(open -> open.name().equals(each.name()))
+                                .findAny()
+                                .orElse(each))
+                        .toList());
+    }
+
+    /** Returns a copy with other listeners, and the configuration that they were read from. */
+    public ServerSettings withListeners(Configuration now, List<ListenerSettings> other) {
+        return new ServerSettings(
+                now,
+                nodeName,
+                shards,
+                turnIntervalMicros,
+                partitions,
+                other,
+                connections,
+                clients,
+                node,
+                buckets,
+                bucketMemoryBytes,
+                management,
+                plugins,
+                auth,
+                storage,
+                cluster,
+                bridges,
+                sinks,
+                sources);
+    }
+
+    /** Validates the certificates of the listeners and of the management port, and the management users. */
+    public void checkFiles() {
+        ListenerReader.read(configuration);
+        ManagementSettings.of(configuration).check(configuration);
+    }
+
+    /** Reads the cluster settings of a configuration, or returns null for a standalone node. */
+    public @Nullable ClusterSettings clusterOf(Configuration now) {
+        return cluster == null
+                ? null
+                : ClusterReader.read(now, partitions, buckets).withNodeName(nodeName);
+    }
+
     /** Returns whether clients get a reason code before a connection closes for a temporary cause. */
     public boolean reportsTemporaryErrors() {
         return configuration.get(MqttKeys.TEMPORARY_ERRORS).equals("reason-code");

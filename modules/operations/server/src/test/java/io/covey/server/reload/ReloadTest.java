@@ -188,7 +188,7 @@ class ReloadTest {
 
     @Test
     void aReloadReturnsTheKeysThatNeedARestartAndAlwaysReadsTheAclFile() {
-        Configuration now = configuration("access.file=acl", "node.name=new");
+        Configuration now = configuration("access.file=acl", "node.name=new", "listeners.old.port=2");
         Reload reload = new Reload(changes -> now, node, configuration("access.file=acl", "listeners.old.port=1"));
 
         assertThat(reload.reload()).contains("node.name", "listeners.old.port").doesNotContain("access.file");
