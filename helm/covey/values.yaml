@@ -13,7 +13,7 @@ replicaWatch: true
 # The node's configuration file, with the keys in docs/reference/configuration.md. The chart rejects those that it manages, such
 # as addresses, ports and members, and names the value to use instead. Example: {mqtt: {max-packet-size: 262144}}
 config: {}
-# Whether running pods apply changes of reloadable keys. Otherwise they restart, which an older image needs.
+# Whether running pods apply changes of reloadable keys. Otherwise, or if image.tag is an older version, they restart.
 hotReload: true
 # Whether a hook runs `covey check` before an upgrade or an Argo CD sync, and aborts it if the configuration is invalid
 # or does not fit the running pods. With replicaWatch, a temporary Role lets it list pods and volume claims.
@@ -23,6 +23,10 @@ checkBeforeUpgrade: true
 sinkSecrets: {}
 # The credentials and certificates of the sources in config.sources, in the same form as sinkSecrets.
 sourceSecrets: {}
+# Files in /etc/covey/chart/secrets that change without a restart: their contents by name, or a Secret that has them.
+secretFiles: {values: {}, existingSecret: ""}
+# Files in /etc/covey/chart/files that change without a restart: text, or binary in Base64, by name; up to 1 MiB in all.
+files: {text: {}, base64: {}}
 
 image:
   # The image repository. global.imageRegistry, if set, replaces its registry.
@@ -102,7 +106,7 @@ zone:
 
 clusterTls:
   # A Secret with tls.crt, tls.key and ca.crt, as written by cert-manager. Enables TLS on the event bus between nodes;
-  # use a CA dedicated to this cluster. Read only at startup. clusterEncryption covers both cluster ports and needs
+  # use a CA dedicated to this cluster. Reloaded when it changes. clusterEncryption covers both cluster ports and needs
   # no certificates.
   existingSecret: ""
 

@@ -84,7 +84,11 @@ secure-websocket: {target: wss, name: https-websocket, scheme: wss, container: 8
 
 {{- define "covey.ownedConfig" }}
 listeners: {{ toJson .State.listeners }}
-storage: {directory: /data/node}
+storage:
+  directory: /data/node
+  {{- if and .State.hotReload .Values.backup.enabled .Values.backup.maxAge }}
+  backup-max-age: {{ quote .Values.backup.maxAge }}
+  {{- end }}
 auth: {password-file: /etc/covey/auth/passwords, allow-anonymous: {{ .Values.auth.anonymous }}}
 management:
   host: 0.0.0.0
@@ -101,6 +105,12 @@ management:
   {{- end }}
 cluster:
   enabled: {{ .State.clustered }}
+  {{- if and .State.hotReload (ne (toString .Values.formatVersion) "auto") }}
+  format-version: {{ quote .Values.formatVersion }}
+  {{- end }}
+  {{- if and .State.hotReload (eq .Values.rebalance "auto") }}
+  rebalance: auto
+  {{- end }}
   {{- if .State.clustered }}
   port: 5701
   event-bus-port: 5702
@@ -112,16 +122,6 @@ cluster:
     ca-file: /etc/covey/cluster-tls/ca.crt
   {{- end }}
   {{- end }}
-{{- end }}
-
-{{/* Changes whenever the pods must restart. A reloadable setting may need a variable or volume that only new pods have. */}}
-{{- define "covey.podChecksum" }}
-{{- $fixed := include "covey.flatten" (list .State.config "") }}
-{{- if .Values.hotReload }}
-{{- $patterns := .Files.Lines "files/reloadable-keys.txt" | compact | join "|" | replace "." `\.` | replace "*" `[^."]+` }}
-{{- $fixed = regexReplaceAll (printf `\n"(%s)": .*` $patterns) $fixed "" }}
-{{- end }}
-{{- print $fixed (include "covey.podSpec" .) (dig "StatefulSet" "spec" "template" "" .Values.merge) | sha256sum }}
 {{- end }}
 
 {{/* The container's entry point. An earlier image only warns of a variable with single underscores. */}}

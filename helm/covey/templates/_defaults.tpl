@@ -7,6 +7,8 @@ hotReload: true
 checkBeforeUpgrade: true
 replicaWatch: true
 merge: {}
+files: {text: {}, base64: {}}
+secretFiles: {existingSecret: "", values: {}}
 zone: {enabled: true, label: topology.kubernetes.io/zone, lookupNodes: false}
 management: {oidc: {}, service: {enabled: false, type: ClusterIP}, ingress: {enabled: false}}
 backup:

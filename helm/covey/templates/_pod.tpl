@@ -31,7 +31,7 @@ containers:
     resources: {{ toJson .Values.resources }}
     envFrom: {{ default list .Values.envFrom | toJson }}
     env:
-      {{- if .Values.hotReload }}
+      {{- if .State.hotReload }}
       {{- /* The ConfigMap has this key only while it differs from the pod's file in nothing but reloadable settings. */}}
       - {name: POD_CHECKSUM, valueFrom: {fieldRef: {fieldPath: "metadata.annotations['checksum/config']"}}}
       - {name: COVEY_NODE_CONFIG_SOURCE, value: /etc/covey/release/$(POD_CHECKSUM).yaml}
@@ -41,7 +41,7 @@ containers:
       {{- end }}
       {{- include "covey.environment" . | nindent 6 }}
     ports:
-      {{- range .State.ports }}
+      {{- range .State.podPorts }}
       - {name: {{ .target }}, containerPort: {{ .container }}}
       {{- end }}
       - {name: management, containerPort: 8080}
@@ -58,6 +58,7 @@ containers:
       - {name: pod-config, mountPath: /etc/covey/covey.yaml, subPath: covey.yaml}
       - {name: config, mountPath: /etc/covey/start.sh, subPath: start.sh, readOnly: true}
       - {name: config, mountPath: /etc/covey/release, readOnly: true}
+      - {name: chart-files, mountPath: /etc/covey/chart/files, readOnly: true}
       {{- if .State.watchesReplicas }}
       - {name: kubernetes-api, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true}
       {{- end }}
@@ -75,6 +76,7 @@ volumes:
   {{- end }}
   - {name: config, configMap: {name: {{ .State.name }}}}
   - {name: pod-config, emptyDir: {}}
+  - {name: chart-files, configMap: {name: {{ .State.name }}-files, optional: true}}
   {{- if .State.watchesReplicas }}
   {{- /* Kubernetes renews a token when a fifth of its life is left, but not while the pod terminates. */}}
   {{- include "covey.apiVolume" (max 3600 (mul 5 $grace)) }}
@@ -143,11 +145,12 @@ securityContext: {{ toJson .Values.securityContext }}
 {{- end }}
 {{- end }}
 {{- $secret := .State.secret.name }}
+{{- $restarts := not .State.hotReload }}
 {{- range $name, $value := dict
   "NODE__DRILL" .Values.backup.drill
-  "STORAGE_BACKUP_MAX_AGE" (and .Values.backup.enabled .Values.backup.maxAge)
-  "CLUSTER_FORMAT_VERSION" (toString .Values.formatVersion | replace "auto" "")
-  "CLUSTER_REBALANCE" (and (eq .Values.rebalance "auto") "auto")
+  "STORAGE_BACKUP_MAX_AGE" (and $restarts .Values.backup.enabled .Values.backup.maxAge)
+  "CLUSTER_FORMAT_VERSION" (and $restarts (toString .Values.formatVersion | replace "auto" ""))
+  "CLUSTER_REBALANCE" (and $restarts (eq .Values.rebalance "auto") "auto")
   "NODE_STOP_TIMEOUT" (and (not (hasKey .State.givenKeys "node.stop-timeout")) (min 86400 .Values.terminationGracePeriodSeconds))
   "CLUSTER__DRAIN_ON_STOP" (and .State.clustered .Values.drain.enabled .Values.drain.deadlineSeconds)
   "CLUSTER__SECRET_FILE" (and $secret "/etc/covey/cluster/secret")

@@ -27,7 +27,7 @@
   "watchesReplicas" (and .Values.replicaWatch .Values.persistence.enabled (gt $founders 1))
   "restores" (and $backup.restore .Release.IsInstall)
   "tokensSecret" (or .Values.management.tokensSecret (and $backup.enabled (not $backup.credentialsSecret) (print $name "-backup")))) }}
-{{ range list "initReplicas" "initSecurity" "initSecretVolumes" "nestConfig" "initListeners" "initConfig" "validate" }}
+{{ range list "initHotReload" "initReplicas" "initSecurity" "initSecretVolumes" "nestConfig" "initListeners" "initConfig" "validate" "initChecksum" }}
 {{ include (print "covey." .) $ }}
 {{ end }}
 {{ end }}
@@ -103,6 +103,7 @@ that had a count keeps it until the autoscaler owns it.
   (list "client-ca" "client-ca" (and (ne $tls.clientCertificates "none") $tls.clientCaSecret))
   (list "management-users" "management/users" .Values.management.usersSecret)
   (list "management-tokens" "management/tokens" .State.tokensSecret)
+  (list "secret-files" "chart/secrets" (or .Values.secretFiles.existingSecret (print .State.name "-secret-files")))
   (list "management-oidc" "management/oidc" .Values.management.oidc.existingSecret) }}
 {{ range $kind := list "sink" "source" }}
 {{ $names := list }}
@@ -117,6 +118,7 @@ that had a count keeps it until the autoscaler owns it.
 {{ if eq (first .) "auth" }}{{ $_ := set $source "items" (list (dict "key" "passwords" "path" "passwords")) }}{{ end }}
 {{ if eq (last .) (print $.State.name "-cluster-token") }}{{ $_ := set $source "items" (list (dict "key" "token" "path" "secret")) }}{{ end }}
 {{ if and (eq (first .) "cluster-former-secret") (not $former) }}{{ $_ := set $source "optional" true }}{{ end }}
+{{ if and (eq (first .) "secret-files") (not $.Values.secretFiles.existingSecret) }}{{ $_ := set $source "optional" true }}{{ end }}
 {{ $volumes = append $volumes (dict "name" (first .) "path" (print "/etc/covey/" (index . 1)) "secret" $source) }}
 {{ end }}{{ end }}
 {{ $_ := set .State "secretVolumes" $volumes }}

@@ -12,7 +12,7 @@
 {{ if not (hasKey $given (print $entry $needed)) }}
 {{ fail (printf "%sSecrets.%s: there is no such %s; set config.%s%s" $kind $name $kind $entry $needed) }}
 {{ end }}
-{{ range keys $keys }}{{ if hasKey $given (print $entry .) }}
+{{ range keys $keys }}{{ if or (hasKey $given (print $entry .)) (hasKey $given (print $entry . "-file")) }}
 {{ fail (printf "%sSecrets.%s.%s: cannot be combined with config.%s%s" $kind $name . $entry .) }}
 {{ end }}{{ end }}
 {{ end }}
@@ -85,6 +85,8 @@ management.operators: requires management.usersSecret, which defines these users
 auth.password: must be at most 72 bytes, the limit of bcrypt
 {{- else if and .auth.existingSecret (or .auth.password .auth.users) }}
 auth.existingSecret: cannot be combined with auth.password or auth.users
+{{- else if and .secretFiles.existingSecret .secretFiles.values }}
+secretFiles.existingSecret: cannot be combined with secretFiles.values
 {{- else if hasKey .auth.users .auth.username }}
 auth.users: {{ .auth.username }} is already defined by auth.username
 {{- else if and $scaler.enabled (gt $nodes (int $scaler.maxReplicas)) }}

@@ -7,8 +7,9 @@ data:
   covey.yaml: {{ toJson .State.file }}
   encryption: {{ .State.encryption }}
   start.sh: {{ include "covey.startScript" . | toJson }}
-  {{- if .Values.hotReload }}
-  {{- $own := print (include "covey.podChecksum" .) ".yaml" }}
+  {{- if .State.hotReload }}
+  pods.json: {{ toJson .State.pods | toJson }}
+  {{- $own := print .State.pods.checksum ".yaml" }}
   {{ $own }}: {{ toJson .State.file }}
   # The pods that are yet to be replaced may not have received their last update.
   {{- $installed := print (dig "spec" "template" "metadata" "annotations" "checksum/config" "" .State.installed) ".yaml" }}
@@ -18,4 +19,5 @@ data:
   {{- end }}
   {{- end }}
   {{- end }}
+{{- include "covey.fileObjects" (list . "" "{}") }}
 {{- end }}

@@ -10,7 +10,7 @@ spec:
   podSelector: {matchLabels: {{ toJson .State.nodeLabels }}}
   policyTypes: [Ingress]
   ingress:
-    - ports: [{{ range .State.ports }}{port: {{ .target }}, protocol: TCP},{{ end }}]
+    - ports: [{{ range .State.ports }}{port: {{ include "covey.portReference" (list $ .) }}, protocol: TCP},{{ end }}]
       from: {{ toJson $policy.clientsFrom }}
     - ports: [{port: hazelcast, protocol: TCP}, {port: event-bus, protocol: TCP}]
       from: [{podSelector: {matchLabels: {{ toJson .State.nodeLabels }}}}]

@@ -23,7 +23,7 @@ spec:
     {{- range .State.ports }}
     - name: {{ .name }}
       port: {{ get $service.ports .target | default .container }}
-      targetPort: {{ .target }}
+      targetPort: {{ include "covey.portReference" (list $ .) }}
       nodePort: {{ and $external (get $service.nodePorts .target) | default "null" }}
     {{- end }}
 ---

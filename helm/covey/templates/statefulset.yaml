@@ -2,7 +2,7 @@
 
 {{- define "covey.statefulSet" }}
 {{- $volumes := .Values.persistence }}
-{{- $annotations := dict "checksum/config" (include "covey.podChecksum" .) "kubectl.kubernetes.io/default-container" "covey" }}
+{{- $annotations := dict "checksum/config" .State.pods.checksum "kubectl.kubernetes.io/default-container" "covey" }}
 {{- if $volumes.enabled }}
 {{- $_ := set $annotations "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes" "tmp,pod-config" }}
 {{- end }}

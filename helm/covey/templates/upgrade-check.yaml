@@ -47,6 +47,7 @@ data:
   covey.yaml: {{ toJson .State.file }}
   start.sh: {{ include "covey.startScript" . | toJson }}
   release.json: {{ toJson $release | toJson }}
+{{- include "covey.fileObjects" (list . "-check" $metadata) }}
 ---
 {{- $pod := include "covey.checkPod" . }}
 {{- $labels := dict "app.kubernetes.io/component" "check" "sidecar.istio.io/inject" "false" }}
@@ -123,6 +124,7 @@ containers:
     {{- include "covey.smallResources" . | nindent 4 }}
     volumeMounts:
       - {name: config, mountPath: /etc/covey/check, readOnly: true}
+      - {name: chart-files, mountPath: /etc/covey/chart/files, readOnly: true}
       - {name: kubernetes-api, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true}
       - {name: tmp, mountPath: /tmp}
       {{- range $secrets }}
@@ -130,10 +132,15 @@ containers:
       {{- end }}
 volumes:
   - {name: config, configMap: {name: {{ .State.name }}-check}}
+  - {name: chart-files, configMap: {name: {{ .State.name }}-check-files, optional: true}}
   {{- include "covey.apiVolume" 600 }}
   - {name: tmp, emptyDir: {}}
   {{- range $secrets }}
-  - {name: {{ .name }}, secret: {{ merge (dict "optional" true) .secret | toJson }}}
+  {{- $source := dict "optional" true }}
+  {{- if and (eq .name "secret-files") $.Values.secretFiles.values }}
+  {{- $_ := set $source "secretName" (print $.State.name "-check-secret-files") }}
+  {{- end }}
+  - {name: {{ .name }}, secret: {{ merge $source .secret | toJson }}}
   {{- end }}
 {{- end }}
 

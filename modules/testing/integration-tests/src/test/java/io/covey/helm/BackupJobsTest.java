@@ -39,7 +39,7 @@ class BackupJobsTest {
         String script = String.valueOf(Manifests.at(job, "template.spec.containers.0.command.2"));
 
         assertThat(Manifests.at(job, "activeDeadlineSeconds")).isEqualTo(14_400);
-        assertThat(manifests.variable("COVEY_STORAGE_BACKUP_MAX_AGE")).isEqualTo("30h");
+        assertThat(manifests.configuration()).contains("backup-max-age: 30h");
         assertThat(new PodShell(directory)
                         .run(script, CURRENT + "echo \"$@\"", Map.of())
                         .output())

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which changes of the configuration restart pods, and what keeps an invalid one from running pods. */
 class ConfigurationChangeTest {
@@ -52,12 +55,92 @@ class ConfigurationChangeTest {
                 .isNotEqualTo(checksum(Chart.render("hotReload: false")));
     }
 
+    private static Manifests upgrade(String values) {
+        Manifests next = Chart.render(values);
+        assertThat(ManifestCheck.faults(next)).isEmpty();
+        FakeCluster.clear();
+        FakeCluster.install(next);
+        return next;
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "formatVersion: 13",
+                "rebalance: auto",
+                "auth: {anonymous: true}",
+                "websocket: {enabled: true}",
+                "config: {auth.http.url: 'http://a/', auth.sql.password-file: /etc/covey/chart/secrets/db}",
+                "config: {log: {format: json, connections: true}, mqtt.receipt-topics: a}",
+                "config: {listeners: {extra: {host: 0.0.0.0, port: 1884, proxy-protocol: true}}}",
+                "{files: {base64: {a.desc: AAAA}}, config: {schemas: {a: {descriptor-file: /etc/covey/chart/files/a.desc}}}}",
+                "{secretFiles: {values: {hub: x}}, config: {bridges.hub.password-file: /etc/covey/chart/secrets/hub}}"
+            })
+    void aRoutineChangeAndItsReversalRestartNoPod(String values) {
+        Manifests before = upgrade("{}");
+
+        Manifests after = upgrade(values);
+
+        assertThat(after.configuration()).isNotEqualTo(before.configuration());
+        assertThat(after.pod()).isEqualTo(before.pod());
+        assertThat(Manifests.at(after.get("ConfigMap", Chart.NAME), "data." + checksum(before) + "\\.yaml"))
+                .isEqualTo(after.configuration());
+        assertThat(upgrade("{}").pod()).isEqualTo(before.pod());
+    }
+
+    @Test
+    void theBackupAgeRestartsNoPodUnlessTheImageIsOlder() {
+        String backup = "backup: {enabled: true, volume: {emptyDir: {}}, maxAge: %s}\nimage: {tag: %s}";
+
+        assertThat(upgrade(backup.formatted("2h", "latest")).pod())
+                .isEqualTo(upgrade(backup.formatted("3h", "latest")).pod());
+        assertThat(upgrade(backup.formatted("2h", "0.3.0")).pod())
+                .isNotEqualTo(upgrade(backup.formatted("3h", "0.3.0")).pod());
+    }
+
+    @Test
+    void aNewListenerIsServedByItsNumberAndAChangedOneRestartsThePods() {
+        String listener = "config: {listeners: {extra: {host: 0.0.0.0, port: %d}}}";
+        String first = checksum(upgrade(listener.formatted(1884)));
+        upgrade("{}");
+
+        Manifests added = upgrade(listener.formatted(1885));
+        assertThat(checksum(added)).isEqualTo(first);
+        assertThat(Manifests.at(added.get("Service", Chart.NAME), "spec.ports.1.targetPort"))
+                .isEqualTo(1885);
+
+        Manifests changed = upgrade(listener.formatted(1884));
+        assertThat(checksum(changed)).isNotEqualTo(first);
+        assertThat(Manifests.at(changed.get("Service", Chart.NAME), "spec.ports.1.targetPort"))
+                .isEqualTo("listener-1884");
+        assertThat(upgrade(listener.formatted(1884)).pod()).isEqualTo(changed.pod());
+        assertThat(checksum(upgrade("config: {listeners: {other: {port: 1886, tenant: first}}}")))
+                .isNotEqualTo(checksum(changed));
+    }
+
+    @Test
+    void theHookChecksTheNewFiles() {
+        Manifests manifests = Chart.renderWithHooks(
+                "{secretFiles: {values: {db: new}}, files: {text: {a.json: '{}'}, base64: {b: \"AA\\nAA\\n\"}}}");
+
+        assertThat(ManifestCheck.faults(manifests)).isEmpty();
+        for (String suffix : List.of("", "-check")) {
+            assertThat(manifests.get("Secret", Chart.NAME + suffix + "-secret-files"))
+                    .containsEntry("data", Map.of("db", "bmV3"));
+            assertThat(manifests.get("ConfigMap", Chart.NAME + suffix + "-files"))
+                    .containsEntry("data", Map.of("a.json", "{}"))
+                    .containsEntry("binaryData", Map.of("b", "AAAA"));
+        }
+        assertThat(manifests.get("Job", Chart.NAME + "-check").toString())
+                .contains("-check-secret-files", "-check-files");
+    }
+
     @Test
     void podsThatAreYetToBeReplacedStillGetTheirLastUpdate() {
         Manifests reloaded = Chart.render("config: {log.level: warn}");
         FakeCluster.install(reloaded);
 
-        Manifests restarted = Chart.render("config: {log.level: warn, log.format: json}");
+        Manifests restarted = Chart.render("config: {log.level: warn, node.event-loops: 2}");
 
         assertThat(Manifests.at(restarted.get("ConfigMap", Chart.NAME), "data." + checksum(reloaded) + "\\.yaml"))
                 .isEqualTo(reloaded.configuration());

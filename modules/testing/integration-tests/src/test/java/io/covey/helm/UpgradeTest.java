@@ -101,7 +101,7 @@ class UpgradeTest {
 
         assertThat(checksum(Chart.render("auth: {password: other}"))).isEqualTo(before);
         assertThat(checksum(Chart.render("commonLabels: {a: b}"))).isEqualTo(before);
-        assertThat(checksum(Chart.render("config: {log: {format: json}}"))).isNotEqualTo(before);
+        assertThat(checksum(Chart.render("config: {node: {event-loops: 2}}"))).isNotEqualTo(before);
     }
 
     private static Object checksum(Manifests manifests) {
