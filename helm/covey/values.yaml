@@ -52,8 +52,7 @@ auth:
   anonymous: false
   # The MQTT user that the chart creates.
   username: covey
-  # That user's password, at most 72 bytes. If empty, it is generated on install, and kept as long as the volumes; the
-  # release notes show how to read it.
+  # That user's password, at most 72 bytes. If empty, it is generated and kept as long as the volumes; see Helm's notes.
   password: ""
   # Additional users, as name: bcrypt hash ($2a$, $2b$ or $2y$, as written by `covey passwd` or `htpasswd -B`).
   users: {}
@@ -95,19 +94,16 @@ formatVersion: auto
 rebalance: manual
 
 zone:
-  # Whether to set cluster.zone, so that the replicas of a partition are in different zones. The zone is the label
-  # below, or else the machine's name.
+  # Whether the replicas of a partition are in different zones. cluster.zone is the label below, or the machine's name.
   enabled: true
   # The label with the zone. Kubernetes 1.35 and newer copy this one from the machine to the pod.
   label: topology.kubernetes.io/zone
-  # For older versions: whether Helm reads the label from the machines at each install and upgrade. Needs permission to
-  # list Nodes.
+  # For older versions: whether Helm lists the Nodes for this label at each install and upgrade, which needs permission.
   lookupNodes: false
 
 clusterTls:
-  # A Secret with tls.crt, tls.key and ca.crt, as written by cert-manager. Enables TLS on the event bus between nodes;
-  # use a CA dedicated to this cluster. Reloaded when it changes. clusterEncryption covers both cluster ports and needs
-  # no certificates.
+  # A Secret with tls.crt, tls.key and ca.crt, as written by cert-manager, for TLS on the event bus; use a dedicated CA.
+  # Renewals are reloaded. clusterEncryption covers both cluster ports and needs no certificates.
   existingSecret: ""
 
 management:
