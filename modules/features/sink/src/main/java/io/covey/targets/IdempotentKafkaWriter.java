@@ -96,7 +96,7 @@ final class IdempotentKafkaWriter implements SinkWriter {
         private void sendAll() {
             for (SinkRecord record : records) {
                 KafkaSend send = earlier.isEmpty() ? null : earlier.remove(record.position());
-                if (send == null || send.error() != null) {
+                if (send == null || send.needsResend(producer)) {
                     send = KafkaSend.start(producer, settings.encoder.encode(record));
                 }
                 sends.add(send);

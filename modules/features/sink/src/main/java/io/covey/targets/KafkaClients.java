@@ -72,8 +72,8 @@ final class KafkaClients {
     }
 
     /** Creates the idempotent producer that all queues share. Resolves host names, but does not wait to connect. */
-    Producer<byte[], byte[]> sharedProducer() {
-        return new KafkaProducer<>(sharedProperties());
+    SharedProducer sharedProducer() {
+        return SharedProducer.create(sharedProperties());
     }
 
     Producer<byte[], byte[]> transactionalProducer(String id) {

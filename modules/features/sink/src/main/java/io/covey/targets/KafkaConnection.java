@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import org.apache.kafka.clients.CommonClientConfigs;
@@ -163,8 +164,23 @@ public final class KafkaConnection {
         return properties;
     }
 
+    /** Describes the innermost {@link Error} of a failure, such as that of a native library that cannot be loaded. */
+    public static Optional<String> internalError(Throwable failure) {
+        Optional<String> innermost = Optional.empty();
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof Error) {
+                innermost = Optional.of(Reasons.line("internal error: " + cause));
+            }
+        }
+        return innermost;
+    }
+
     /** Describes an error of a client, including its causes, which Kafka wraps in generic exceptions. */
     public String reason(Throwable error) {
+        return internalError(error).orElseGet(() -> describe(error));
+    }
+
+    private String describe(Throwable error) {
         StringBuilder text = new StringBuilder(String.join(",", servers));
         for (Throwable cause = error; cause != null; cause = cause.getCause()) {
             String message = cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();

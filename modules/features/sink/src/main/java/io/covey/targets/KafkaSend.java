@@ -15,16 +15,18 @@ final class KafkaSend implements Callback {
     /** Completes normally, also after a failure. */
     final CompletableFuture<Boolean> done = new CompletableFuture<>();
 
+    private final Producer<byte[], byte[]> producer;
     private volatile @Nullable Exception error;
 
-    private KafkaSend(String topic) {
+    private KafkaSend(Producer<byte[], byte[]> producer, String topic) {
+        this.producer = producer;
         this.topic = topic;
     }
 
     /** Hands a record to the producer. Blocks while the topic is unknown or the buffer is full. */
     @SuppressWarnings("FutureReturnValueIgnored") // the callback gets the same result
     static KafkaSend start(Producer<byte[], byte[]> producer, ProducerRecord<byte[], byte[]> record) {
-        KafkaSend send = new KafkaSend(record.topic());
+        KafkaSend send = new KafkaSend(producer, record.topic());
         producer.send(record, send);
         return send;
     }
@@ -48,6 +50,11 @@ final class KafkaSend implements Callback {
 
     boolean isAcknowledged() {
         return done.getNow(false);
+    }
+
+    /** Returns whether the record has failed, or is still pending in a producer that this one has replaced. */
+    boolean needsResend(Producer<byte[], byte[]> current) {
+        return error != null || (!isAcknowledged() && !producer.equals(current));
     }
 
     /** Returns null while the record is pending, and after it was acknowledged. */

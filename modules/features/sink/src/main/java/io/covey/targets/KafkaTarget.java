@@ -34,7 +34,7 @@ final class KafkaTarget implements SinkTarget {
     /** The sends that the last writer of each queue has left in the shared producer, by the queue's id. */
     private final Map<String, Map<Long, KafkaSend>> unfinished = new ConcurrentHashMap<>();
 
-    private @Nullable Producer<byte[], byte[]> shared;
+    private @Nullable SharedProducer shared;
     private String sharedPassword = "";
     private boolean closed;
 
@@ -95,27 +95,34 @@ final class KafkaTarget implements SinkTarget {
         }
     }
 
-    /** Returns the shared producer. Creates it if there is none, or if the password has changed. May block. */
+    /** Returns the shared producer. Creates it if there is none, it has died, or the password has changed. May block. */
     synchronized Producer<byte[], byte[]> sharedProducer() {
         if (closed) {
             throw new KafkaException(Reasons.CLOSED);
         }
         String password = settings.clients.security.reload();
-        if (!password.equals(sharedPassword)) {
-            discard(shared);
+        if (!password.equals(sharedPassword) || (shared != null && shared.hasDied())) {
+            discard();
             sharedPassword = password;
         }
         if (shared == null) {
             shared = settings.clients.sharedProducer();
         }
-        return shared;
+        return shared.producer();
     }
 
     /** Closes the shared producer unless it has already been replaced. Its pending records fail. May block. */
-    synchronized void discard(@Nullable Producer<byte[], byte[]> producer) {
-        if (producer != null && producer.equals(shared)) {
-            shared = null;
-            producer.close(Duration.ZERO);
+    synchronized void discard(Producer<byte[], byte[]> producer) {
+        if (shared != null && producer.equals(shared.producer())) {
+            discard();
+        }
+    }
+
+    private synchronized void discard() {
+        SharedProducer discarded = shared;
+        shared = null;
+        if (discarded != null) {
+            discarded.producer().close(Duration.ZERO);
         }
     }
 
@@ -127,6 +134,6 @@ final class KafkaTarget implements SinkTarget {
 
     private synchronized void closeProducer() {
         closed = true;
-        discard(shared);
+        discard();
     }
 }

@@ -70,6 +70,9 @@ final class TransactionalKafkaWriter implements SinkWriter {
         } catch (KafkaException | IllegalStateException failed) {
             disconnect();
             return new WriteResult.Retry(0, settings.clients.reason(failed));
+        } catch (RuntimeException | Error bug) {
+            disconnect(); // the session may lack its position, or have an open transaction
+            throw bug;
         }
     }
 

@@ -3,6 +3,7 @@ package io.covey.source.kafka;
 import io.covey.protocol.pacing.Backoff;
 import io.covey.source.log.RecordLog;
 import io.covey.source.log.SourceStore;
+import io.covey.targets.KafkaConnection;
 import java.security.SecureRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +33,9 @@ final class KafkaReader implements RecordLog.Reader {
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     private volatile @Nullable SourceConsumer member;
+
+    /** The internal error that has ended the last connection, or the empty string. */
+    private String lastError = "";
 
     KafkaReader(KafkaLog log, RecordLog.Listener listener, SourceStore store, boolean paused) {
         this.store = store;
@@ -66,6 +70,9 @@ final class KafkaReader implements RecordLog.Reader {
                 sleep(RECONNECT_MILLIS.delayWithJitter(failures, random.nextLong()));
             }
         } finally {
+            if (!closing.isDone()) {
+                listener.stopped("the thread of the source has died; see the log, and restart the node");
+            }
             closed.complete(null);
         }
     }
@@ -76,9 +83,11 @@ final class KafkaReader implements RecordLog.Reader {
 
     /** Reads until the reader is closed, a request fails, or a topic is created or deleted. */
     private void connect() {
+        String earlierError = lastError;
+        lastError = "";
         log.connection.reloadCredentials();
         try (KafkaMetadata metadata = new KafkaMetadata(log, closing)) {
-            TopicWatch topics = new TopicWatch(log, metadata, listener);
+            TopicWatch topics = new TopicWatch(log, metadata, listener, earlierError);
             StartOffsets offsets = new StartOffsets(log, metadata, store);
             offsets.register(topics.described(), paused);
             if (paused || topics.existing().isEmpty()) {
@@ -94,10 +103,13 @@ final class KafkaReader implements RecordLog.Reader {
             if (!closing.isDone()) {
                 listener.stopped("");
                 listener.checked(log.connection.reason(failed));
+                lastError = KafkaConnection.internalError(failed).orElse("");
             }
         } catch (RuntimeException | Error bug) {
             LOG.error("internal error in a source, reconnecting; source={}", log.name, bug);
-            listener.checked("internal error: " + bug.getClass().getName());
+            lastError = KafkaConnection.internalError(bug)
+                    .orElse("internal error: " + bug.getClass().getName());
+            listener.checked(lastError);
         }
     }
 

@@ -19,6 +19,9 @@ final class TopicWatch {
     /** The interval of checks while no records arrive, and of measurements. */
     static final int IDLE_MILLIS = 2_000;
 
+    /** An internal error usually recurs with the first records, so a new connection reports it for this long. */
+    private static final long PROBATION_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.source.TopicWatch");
 
     private final KafkaLog log;
@@ -27,6 +30,7 @@ final class TopicWatch {
     private final Map<String, String> ids;
     private final int partitionCount;
     private final String missing;
+    private final String earlierError;
 
     private final LagMeter lag;
     private Map<String, TopicDescription> described;
@@ -34,10 +38,16 @@ final class TopicWatch {
     private long measuredNanos;
     private CompletableFuture<?> measuring = CompletableFuture.completedFuture(null);
     private boolean healthy;
+    private long healthyNanos;
     private volatile String measuringProblem = "";
 
-    /** Reads the current topics. Blocks. */
-    TopicWatch(KafkaLog log, KafkaMetadata metadata, RecordLog.Listener listener) {
+    /**
+     * Reads the current topics. Blocks.
+     *
+     * @param earlierError the internal error that has ended the previous connection, or the empty string
+     */
+    TopicWatch(KafkaLog log, KafkaMetadata metadata, RecordLog.Listener listener, String earlierError) {
+        this.earlierError = earlierError;
         this.log = log;
         this.metadata = metadata;
         this.listener = listener;
@@ -74,8 +84,13 @@ final class TopicWatch {
 
     /** Clears the problem of the previous connection, because this one works. */
     void reportHealthy() {
+        healthyNanos = healthy ? healthyNanos : System.nanoTime();
         healthy = true;
-        listener.checked(missing.isEmpty() ? measuringProblem : missing);
+        if (!earlierError.isEmpty() && System.nanoTime() - healthyNanos < PROBATION_NANOS) {
+            listener.checked(earlierError);
+        } else {
+            listener.checked(missing.isEmpty() ? measuringProblem : missing);
+        }
     }
 
     /** Returns whether the topics are still the same. Queries Kafka, and blocks, if the last check is older than this. */
