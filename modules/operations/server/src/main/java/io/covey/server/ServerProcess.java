@@ -9,6 +9,7 @@ import io.covey.config.ConfigurationException;
 import io.covey.config.ListenerKeys;
 import io.covey.config.MemoryLimits;
 import io.covey.config.NodeKeys;
+import io.covey.config.StorageKeys;
 import io.covey.control.EventLoop;
 import io.covey.local.BucketMemoryTracker;
 import io.covey.observability.BrokerMetrics;
@@ -66,6 +67,7 @@ public final class ServerProcess {
         LogOutput.includeJavaLogging();
         configuration.warnings().forEach(LOG::warn);
         MemoryLimits.warning(configuration).ifPresent(LOG::warn);
+        NativeLibraries.chooseDirectory(Path.of(configuration.get(StorageKeys.DIRECTORY)));
         this.settings = ServerSettings.of(configuration);
         this.statefulSet = StatefulSet.of(configuration);
         this.server = new CoveyServer(settings, new ProcessEnvironment());
