@@ -4,10 +4,13 @@ ARG BASE_IMAGE=eclipse-temurin:25-jre
 FROM ${BASE_IMAGE}
 
 LABEL org.opencontainers.image.title="Covey" \
-      org.opencontainers.image.description="A clustered MQTT broker whose sessions survive the loss of any node."
+      org.opencontainers.image.description="A clustered MQTT broker whose sessions survive the loss of any node." \
+      org.opencontainers.image.licenses="Apache-2.0"
 
 # An empty directory owned by the node's user. A new volume inherits this owner.
 COPY --chown=10001:10001 data /data
+# LICENSE, NOTICE, and the licences of the libraries.
+COPY legal /opt/covey
 COPY etc /etc/covey
 COPY lib /opt/covey/lib
 COPY bin /opt/covey/bin

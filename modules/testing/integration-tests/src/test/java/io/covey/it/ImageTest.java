@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -94,6 +95,22 @@ class ImageTest {
         } finally {
             Files.delete(file);
         }
+    }
+
+    @Test
+    void theImageHasAllLicences() throws Exception {
+        List<String> expected = new ArrayList<>(List.of("LICENSE", "NOTICE"));
+        try (Stream<Path> files = Files.list(NodeImage.root().resolve("licenses"))) {
+            files.forEach(file -> expected.add("licenses/" + file.getFileName()));
+        }
+        List<String> arguments = new ArrayList<>(List.of("-w", "/opt/covey", "--entrypoint", "cat", NodeImage.name()));
+        StringBuilder texts = new StringBuilder();
+        for (String file : expected) {
+            arguments.add(file);
+            texts.append(Files.readString(NodeImage.root().resolve(file)));
+        }
+
+        assertThat(docker("", arguments.toArray(String[]::new))).isEqualTo(texts.toString());
     }
 
     /** What a container says that runs to its end. */

@@ -108,6 +108,7 @@ class ReleaseTest {
         assertThat(run("dpkg-deb", "--info", debian, "conffiles")).contains("/etc/covey/covey.yaml\n");
         assertThat(run("dpkg-deb", "--contents", debian).lines())
                 .allMatch(line -> line.contains(" root/root "))
+                .anyMatch(line -> line.matches("-rw------- .*/etc/default/covey"))
                 .anyMatch(line -> line.endsWith("./usr/bin/covey -> ../share/covey/bin/covey"));
     }
 
