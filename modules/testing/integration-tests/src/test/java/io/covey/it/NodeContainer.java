@@ -39,7 +39,7 @@ final class NodeContainer extends GenericContainer<NodeContainer> {
                 List.of("127.0.0.1:" + mqttPort + ":" + MQTT, "127.0.0.1:" + managementPort + ":" + MANAGEMENT));
         withCreateContainerCmdModifier(create -> create.getHostConfig()
                 .withReadonlyRootfs(true)
-                .withTmpFs(Map.of("/tmp", ""))
+                .withTmpFs(Map.of("/tmp", "exec"))
                 .withMemory(MEMORY_BYTES));
         waitingFor(new AbstractWaitStrategy() {
             @Override
