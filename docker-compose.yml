@@ -1,13 +1,13 @@
 # A demo cluster: three brokers behind HAProxy, with Prometheus and Grafana. See docs/guides/deploy/docker.md.
 #
-#   docker-compose up -d                          all services
-#   COMPOSE_PROFILES= docker-compose up -d        only the brokers; needs only the image that scripts/image builds
+#   scripts/compose up                            builds Covey's image, and starts all services
+#   COMPOSE_PROFILES= scripts/compose up          only the brokers, which need no other image
 #
 # Ports are published on 127.0.0.1 only, and clients need no credentials. To allow authenticated clients from your
 # network:
 #
-#   COVEY_PUBLISH=0.0.0.0 COVEY_ANONYMOUS=false COVEY_USERS=/run/covey/passwords docker-compose up -d
-#   docker-compose exec broker1 cat /run/covey/password        the password of `covey`, also valid on the management ports
+#   COVEY_PUBLISH=0.0.0.0 COVEY_ANONYMOUS=false COVEY_USERS=/run/covey/passwords scripts/compose up
+#   scripts/compose exec broker1 cat /run/covey/password       the password of `covey`, also valid on the management ports
 #
 # Works with docker compose 2 and docker-compose 1.29. The file .env sets the default of COMPOSE_PROFILES.
 
@@ -16,7 +16,7 @@ x-broker: &broker
   # Least privilege: a broker writes only to its volume and to /tmp.
   read_only: true
   tmpfs:
-    - /tmp
+    - /tmp:exec # native libraries are unpacked here, and Docker's default is noexec
   cap_drop:
     - ALL
   security_opt:
@@ -41,7 +41,7 @@ x-environment: &environment
   COVEY_CLUSTER__MEMBERS: broker1.cluster:5701,broker2.cluster:5701,broker3.cluster:5701
 
 services:
-  # Generates the cluster secret and a user with a password, on the first start only.
+  # Generates the cluster secret, a user with a password, and the password of Grafana, on the first start only.
   secrets:
     image: ${COVEY_IMAGE:-covey:0.4.0}
     read_only: true
@@ -59,6 +59,8 @@ services:
         random() { read -r drawn < /proc/sys/kernel/random/uuid; echo "$$drawn"; }
         [ -s cluster ] || random > cluster
         [ -s passwords ] || { random > password; covey passwd passwords covey --password-stdin < password; }
+        # Grafana runs as another user, and can read only this file.
+        [ -s grafana ] || { random > grafana; chmod 644 grafana; }
     volumes:
       - secrets:/data
 
@@ -139,11 +141,12 @@ services:
       - ./helm/covey/files/rules:/etc/prometheus/rules:ro
     restart: unless-stopped
 
-  # Anonymous users can view the dashboard. Only admin can edit it (initial password: admin).
+  # Anonymous users can view the dashboard. The password of admin is in /run/covey/grafana.
   grafana:
     image: ${COVEY_GRAFANA_IMAGE:-grafana/grafana:11.6.0}
     profiles: [monitoring]
     environment:
+      GF_SECURITY_ADMIN_PASSWORD__FILE: /run/covey/grafana
       GF_AUTH_ANONYMOUS_ENABLED: "true"
       GF_AUTH_ANONYMOUS_ORG_ROLE: Viewer
       GF_ANALYTICS_REPORTING_ENABLED: "false"
@@ -155,7 +158,12 @@ services:
     volumes:
       - ./deploy/grafana/provisioning:/etc/grafana/provisioning:ro
       - ./helm/covey/files/dashboards:/var/lib/grafana/dashboards:ro
-    depends_on: [prometheus]
+      - secrets:/run/covey:ro
+    depends_on:
+      prometheus:
+        condition: service_started
+      secrets:
+        condition: service_completed_successfully
     restart: unless-stopped
 
 networks:

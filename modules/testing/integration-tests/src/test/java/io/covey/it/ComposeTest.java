@@ -46,7 +46,9 @@ class ComposeTest {
         assertThat(compose(Map.of(), "config", "--services").lines())
                 .containsExactlyInAnyOrder(
                         "secrets", "broker1", "broker2", "broker3", "haproxy", "prometheus", "grafana");
-        assertThat(compose(Map.of(), "config")).contains("127.0.0.1:1883:1883").doesNotContain("0.0.0.0");
+        assertThat(compose(Map.of(), "config"))
+                .contains("127.0.0.1:1883:1883", "GF_SECURITY_ADMIN_PASSWORD__FILE: /run/covey/grafana")
+                .doesNotContain("0.0.0.0");
     }
 
     @Test
@@ -60,7 +62,10 @@ class ComposeTest {
         InetSocketAddress proxy =
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(environment.get(PORT)));
         try {
-            compose(environment, "up", "-d");
+            assertThat(run(environment, "scripts/compose", "up"))
+                    .contains("The cluster is ready", "127.0.0.1:" + proxy.getPort())
+                    .doesNotContain("Grafana");
+            grafanaCanReadOnlyItsOwnRandomPassword();
             compose(environment, "up", "-d", "prometheus");
             try (Probe probe = new Probe(new ProbeTarget(proxy, proxy, false), Mqtt.V5)) {
                 ConnectBytes connect = new ConnectBytes(Mqtt.V5, probe.id("reader")).persistent();
@@ -86,6 +91,14 @@ class ComposeTest {
         } finally {
             compose(environment, "down", "-v", "--timeout", "20");
         }
+    }
+
+    private void grafanaCanReadOnlyItsOwnRandomPassword() throws Exception {
+        String read = "for file in /run/covey/*; do [ ! -r $file ] || echo $file $(cat $file); done";
+        String docker = "docker run --rm --network=none --user=472:0 --entrypoint=sh -v \"$0\" \"$1\" -c \"$2\"";
+
+        assertThat(run(Map.of(), "sh", "-c", docker, project + "_secrets:/run/covey:ro", NodeImage.name(), read))
+                .matches("/run/covey/grafana [0-9a-f-]{36}\n");
     }
 
     /** It finds them by the names that they have there, and has the rules. */

@@ -56,7 +56,7 @@ class ReadmeTest {
 
     @Test
     void oneNodeServesThisMachineAndIsBackedUp() throws Exception {
-        List<String> commands = Page.read("README.md").blocks("sh");
+        List<String> commands = quickStart().blocks("sh");
         assertThat(commands).hasSize(2);
         try (Terminal terminal = new Terminal(scratch)) {
             String ready = startNode(terminal, startCommand());
@@ -66,6 +66,17 @@ class ReadmeTest {
             Page backup = Page.read("docs/guides/operate/backup.md").section("Back up stopped nodes");
             assertPrinted(backup, terminal.run(backup.script() + "test -d data2"));
         }
+    }
+
+    /** ComposeTest runs the first command, and scripts/kubernetes-test the tutorial's installation. */
+    @Test
+    void theClusterCommandsAreTheTestedOnes() throws IOException {
+        List<String> blocks = Page.read("README.md").section("Run a cluster").blocks("sh");
+
+        assertThat(blocks.get(0)).startsWith("scripts/compose up ");
+        assertThat(Path.of(System.getProperty("covey.root"), "docs/start/kubernetes-tutorial.md"))
+                .content()
+                .contains(blocks.get(1).strip().lines().toList());
     }
 
     @Test
