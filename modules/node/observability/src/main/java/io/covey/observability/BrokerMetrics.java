@@ -403,6 +403,11 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         meters.register(Metric.DRILL, () -> isDrill ? 1 : 0);
     }
 
+    /** Registers the cluster's format version, which the check before a Helm upgrade reads. */
+    public void addFormatVersion(IntSupplier version) {
+        meters.register(Metric.FORMAT_VERSION, version::getAsInt);
+    }
+
     /** Registers the agreed cluster size and the replica count of the StatefulSet. */
     public void addScaling(IntSupplier size, IntSupplier wanted) {
         meters.register(Metric.CLUSTER_SIZE, size::getAsInt);

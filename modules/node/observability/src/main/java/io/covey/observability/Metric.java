@@ -716,6 +716,11 @@ public enum Metric {
             "covey_cluster_members_needed",
             "the quorum: a majority of the agreed cluster size, and at least `cluster.minimum-members`",
             "Above covey_cluster_members: there is no quorum, and clients are refused."),
+    FORMAT_VERSION(
+            Kind.GAUGE,
+            "covey_format_version",
+            "the format version that the cluster writes; 0 while this node does not serve",
+            ""),
     CLUSTER_SIZE(
             Kind.GAUGE,
             "covey_cluster_size",

@@ -88,6 +88,11 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
         default int formatVersion() {
             return FormatVersion.OLDEST;
         }
+
+        /** Returns the id in the names of this cluster's backup files, or the empty string if it has none or is a drill. */
+        default String backupId() {
+            return "";
+        }
     }
 
     /** @param isClustered whether other nodes may change the state */
@@ -103,7 +108,7 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
         this.tokens = new ApiTokens(store, node::formatVersion);
         this.overrides = new Overrides(store, node);
         this.audit = new AuditEntries(store);
-        this.lastBackup = new LastBackup(store, node::formatVersion);
+        this.lastBackup = new LastBackup(store, node);
         var unused = thread.scheduleWithFixedDelay(this::poll, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -177,6 +182,7 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
     private void syncNow() {
         store.sync();
         storeBridgeId();
+        lastBackup.detectRestore();
         unavailable = "";
         overrides.reconcile();
     }

@@ -7,12 +7,14 @@ import io.covey.admin.TestPartition.Fault;
 import io.covey.auth.grant.Grant;
 import io.covey.auth.grant.ManagementRole;
 import io.covey.auth.password.PasswordFile;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.config.ConfigurationException;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -35,6 +37,23 @@ class AdministrationTest {
         final AtomicInteger scans = new AtomicInteger();
         volatile Map<String, String> overrides = Map.of();
         volatile String invalidValue = "";
+        volatile String backupId = "";
+        volatile int formatVersion = FormatVersion.OLDEST;
+
+        @Override
+        public String backupId() {
+            return backupId;
+        }
+
+        @Override
+        public int formatVersion() {
+            return formatVersion;
+        }
+
+        Optional<LastBackup.Restored> beginBackup(String id) {
+            backupId = id;
+            return state.run(state.lastBackup()::begin).join();
+        }
 
         @Override
         public void applyOverrides(Map<String, String> values, Set<String> requested) {
@@ -75,6 +94,25 @@ class AdministrationTest {
         b.state.sync().join();
 
         assertThat(b.state.bridgeId("restored")).isEqualTo("original");
+    }
+
+    @Test
+    void aRestoredClusterKnowsTheFirstOfItsOriginals() {
+        a.formatVersion = FormatVersion.BACKUP_LINEAGE - 1;
+        assertThat(a.beginBackup("held")).isEmpty();
+        a.formatVersion = FormatVersion.BACKUP_LINEAGE;
+        assertThat(a.beginBackup("first")).isEmpty();
+        assertThat(a.beginBackup("")).as("a drill").isEmpty();
+
+        a.backupId = "second";
+        partition.advance(1_000);
+        a.state.sync().join();
+
+        assertThat(a.state.modifiedMillis(RecordKind.IDENTITY, "backup-lineage"))
+                .as("noted before its first backup")
+                .isEqualTo(partition.nowMillis);
+        assertThat(a.beginBackup("second").map(LastBackup.Restored::origin)).hasValue("first");
+        assertThat(a.beginBackup("third").map(LastBackup.Restored::origin)).hasValue("first");
     }
 
     @Test

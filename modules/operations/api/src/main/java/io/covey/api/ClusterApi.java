@@ -55,6 +55,12 @@ public final class ClusterApi {
     /** The header of a {@link #BACKUP} response with eight hexadecimal digits that a restored copy does not share. */
     public static final String CLUSTER_ID_HEADER = "covey-cluster-id";
 
+    /**
+     * The header of a {@link #BACKUP} response from a restored cluster: the id of the first cluster in the chain of
+     * restores, a space, and since when this one serves, in seconds since 1970.
+     */
+    public static final String RESTORED_HEADER = "covey-restored-from";
+
     public static final Endpoint<Void, BackupStatus> CONFIRM_BACKUP = Endpoint.post("/api/v1/backup/confirm")
             .id("postBackupConfirm")
             .summary("Record that a backup file is verified and stored")

@@ -12,6 +12,7 @@ import io.covey.observability.BrokerMetrics;
 import io.covey.server.backend.Backend;
 import io.covey.server.backend.GracefulLeave;
 import io.covey.server.backend.LocalBackend;
+import io.covey.server.backend.NodeBackup;
 import io.covey.server.backend.NodeStorage;
 import io.covey.server.backend.RunningNode;
 import io.covey.server.health.ConnectionReport;
@@ -112,7 +113,10 @@ final class NodeParts {
         this.sinks = new NodeSinks(settings, backend);
         metrics.addSinks(sinks::report);
         this.groups = new NodeGroups(settings.configuration());
-        this.administration = new NodeAdministration(running, settings.cluster() != null);
+        boolean isDrill = settings.configuration().get(NodeKeys.DRILL);
+        this.administration = new NodeAdministration(
+                running, settings.cluster() != null, () -> isDrill ? "" : NodeBackup.clusterId(backend));
+        metrics.addFormatVersion(() -> running.serving() == null ? 0 : administration.formatVersion());
         this.sources = new NodeSources(
                 settings,
                 sinks.deadLetters(),

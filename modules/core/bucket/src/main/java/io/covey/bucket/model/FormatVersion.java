@@ -192,6 +192,9 @@ public final class FormatVersion {
     /** Buckets number the message ids of REST publishes, and lock the response topics of waiting ones. */
     public static final int REST_CLAIMS = 14;
 
+    /** An administrative record names the cluster that a restored one descends from. */
+    public static final int BACKUP_LINEAGE = 14;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 14;
 

@@ -1,5 +1,6 @@
 package io.covey.storage.backup;
 
+import io.covey.bucket.model.FormatVersion;
 import io.covey.storage.StorageException;
 import io.covey.storage.disk.Disk;
 import io.covey.storage.disk.NioDisk;
@@ -24,8 +25,10 @@ public final class BackupRestore {
      *
      * @param cluster the cluster's name, or the empty string for a standalone node
      * @param partitions the new partition count, or 0 for that of the backup
+     * @param formatLimit the node's {@code cluster.format-version}; a backup with newer data is rejected
      */
-    public record Target(Path directory, String node, String cluster, int partitions, boolean isDrill) {}
+    public record Target(
+            Path directory, String node, String cluster, int partitions, boolean isDrill, int formatLimit) {}
 
     private BackupRestore() {}
 
@@ -45,7 +48,7 @@ public final class BackupRestore {
      * @param partitions the new count, or 0 for that of the backup
      */
     public static RestoreResult restore(Path file, Path directory, String node, String cluster, int partitions) {
-        return restore(file, new Target(directory, node, cluster, partitions, false));
+        return restore(file, new Target(directory, node, cluster, partitions, false, FormatVersion.NEWEST));
     }
 
     /** Like {@link #restore(Path, Path, String, String)}, with all options. */
@@ -66,11 +69,7 @@ public final class BackupRestore {
         List<Path> created = missingPaths(directory.toAbsolutePath().resolve(NioDisk.LOCK));
         try (NioDisk disk = NioDisk.open(directory)) {
             try {
-                return restore(
-                        new BackupReader(in, source),
-                        disk,
-                        new RedistributingSink(disk, directory, target.partitions()),
-                        target);
+                return restore(new BackupReader(in, source), disk, new RedistributingSink(disk, target), target);
             } catch (IOException | RuntimeException | OutOfMemoryError failure) {
                 for (Path path : created) {
                     Files.delete(path);

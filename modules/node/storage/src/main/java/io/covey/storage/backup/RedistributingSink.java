@@ -11,6 +11,7 @@ import io.covey.storage.CorruptFileException;
 import io.covey.storage.FileNames;
 import io.covey.storage.LogFormat;
 import io.covey.storage.StorageEvents;
+import io.covey.storage.StorageException;
 import io.covey.storage.chunk.ChunkStore;
 import io.covey.storage.disk.Disk;
 import io.covey.storage.format.PayloadPool;
@@ -43,6 +44,7 @@ final class RedistributingSink implements BackupReader.Sink, AutoCloseable {
     private final Disk disk;
     private final Path directory;
     private final int wanted;
+    private final int formatLimit;
     private final Map<String, byte[]> overrides = new TreeMap<>();
     /** The partitions of the backup whose snapshots {@link #finish} must read again. */
     private final BitSet unfinished = new BitSet();
@@ -54,11 +56,11 @@ final class RedistributingSink implements BackupReader.Sink, AutoCloseable {
     private int[] fragmentCounts = {};
     private long largestBucketBytes;
 
-    /** @param wanted the new partition count, or 0 for that of the backup */
-    RedistributingSink(Disk disk, Path directory, int wanted) {
+    RedistributingSink(Disk disk, BackupRestore.Target target) {
         this.disk = disk;
-        this.directory = directory;
-        this.wanted = wanted;
+        this.directory = target.directory();
+        this.wanted = target.partitions();
+        this.formatLimit = target.formatLimit();
     }
 
     @Override
@@ -72,6 +74,11 @@ final class RedistributingSink implements BackupReader.Sink, AutoCloseable {
 
     @Override
     public void bucket(int partition, Bucket bucket, byte[] bytes) throws IOException {
+        if (bucket.format() > formatLimit) {
+            throw new StorageException("cluster.format-version: " + formatLimit
+                    + " is not allowed, because the backup has format version " + bucket.format()
+                    + "; expected auto or " + bucket.format() + " (with Helm, the value formatVersion)");
+        }
         overrides.putAll(bucket.adminRecords().permanent("setting"));
         router = redistribution.scan(partition, bucket);
         unfinished.set(partition, changesCount || Redistribution.hasDeduplicationRecords(bucket));

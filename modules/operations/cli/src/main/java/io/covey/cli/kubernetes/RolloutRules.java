@@ -7,10 +7,14 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Rejects pods that could not run beside the present ones, which may have several revisions. */
-record RolloutRules(InstalledRelease installed, PodSettings next, Consumer<String> reject) {
+/**
+ * Rejects pods that could not run beside the present ones, which may have several revisions.
+ *
+ * @param promotes the value {@code backup.promote}
+ */
+record RolloutRules(InstalledRelease installed, PodSettings next, boolean promotes, Consumer<String> reject) {
     private static final String RESTORE =
-            "restore a backup into a new release, see docs/guides/operate/kubernetes-operations.md";
+            "restore a backup into a new release, see docs/guides/operate/kubernetes-backup.md";
     private static final String STOP = "scale the StatefulSet to 0 first, and wait until its pods are gone";
 
     void check() {
@@ -24,17 +28,28 @@ record RolloutRules(InstalledRelease installed, PodSettings next, Consumer<Strin
                 checkSecurity(member);
             }
         }
-        if (members.isEmpty()
-                ? installed.template().isDrill() && !next.isDrill()
-                : members.stream().anyMatch(member -> member.isDrill() != next.isDrill())) {
-            reject.accept("backup.drill: an upgrade cannot change it; " + RESTORE);
-        }
+        checkDrill(members);
         if (installed.replicas() > 0
                 && !members.isEmpty()
                 && members.stream()
                         .allMatch(member -> Collections.disjoint(member.clientPorts(), next.clientPorts()))) {
             reject.accept(
                     "tls.only: the Service would have only ports that no running pod has; first roll out tls.existingSecret with tls.only=false");
+        }
+    }
+
+    private void checkDrill(List<PodSettings> members) {
+        if (next.isDrill()) {
+            if (members.stream().anyMatch(member -> !member.isDrill())) {
+                reject.accept("backup.drill: an upgrade cannot start a drill; " + RESTORE);
+            }
+        } else if (installed.template().isDrill() || members.stream().anyMatch(PodSettings::isDrill)) {
+            if (!promotes) {
+                reject.accept("backup.drill: this release is a drill; keep the value, or make it production with"
+                        + " backup.promote=true, see docs/guides/operate/kubernetes-disaster-recovery.md");
+            } else if (installed.podCount() > 0) {
+                reject.accept("backup.promote: a drill's nodes cannot run beside promoted ones; " + STOP);
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package io.covey.cli.kubernetes;
 
+import io.covey.config.ClusterKeys;
 import io.covey.config.ConfigurationException;
 import io.covey.server.kubernetes.KubernetesApi;
 import io.vertx.core.json.DecodeException;
@@ -43,7 +44,7 @@ public final class UpgradeCheck {
     /**
      * Returns the reasons against an upgrade, each with its remedy. Blocks.
      *
-     * @param json the new StatefulSet, some values, and the installed objects if Helm could read them
+     * @param json the new StatefulSet, some values, the nodes' management address, and the installed objects if Helm could read them
      * @param configuration the new configuration file
      */
     public static List<String> problems(String json, String configuration, KubernetesApi api, Consumer<String> warn) {
@@ -60,7 +61,12 @@ public final class UpgradeCheck {
         scaling.check();
         // Without cluster access, the chart cannot know that a release which it stops is a standalone node.
         if (!scaling.stops() || release.at("installed").exists()) {
-            new RolloutRules(installed, next, problems::add).check();
+            new RolloutRules(installed, next, release.isTrue("values", "promote"), problems::add).check();
+        }
+        if (installed.podCount() > 0) {
+            String hold = release.text("values", "formatVersion");
+            new FormatRules(release.text("nodes", "host"), release.number("nodes", "port"), problems::add, warn)
+                    .check(hold.matches("auto|") ? next.setting(ClusterKeys.FORMAT_VERSION) : hold);
         }
         return List.copyOf(problems);
     }

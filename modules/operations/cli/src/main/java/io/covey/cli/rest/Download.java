@@ -32,6 +32,11 @@ public final class Download extends InputStream {
         this.body = body;
     }
 
+    /** Sends a GET request without credentials, and waits for status 200. */
+    public static Download open(String url, Duration idleTimeout) {
+        return open(url, null, null, idleTimeout);
+    }
+
     /**
      * Sends a GET request and waits for status 200.
      *

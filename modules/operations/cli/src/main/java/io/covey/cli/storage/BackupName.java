@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  */
 record BackupName(String prefix, String time, String cluster) {
     private static final Pattern FORM = Pattern.compile("(.+)-(\\d{8}T\\d{6}Z)(?:-([0-9a-f]{8}))?\\.backup");
-    private static final DateTimeFormatter TIME =
+    static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     static BackupName of(String prefix, Instant time, String cluster) {
@@ -48,16 +48,22 @@ record BackupName(String prefix, String time, String cluster) {
     }
 
     /**
-     * Returns the newest file of each cluster, since a copy of a cluster cannot be distinguished from its successor. A file
-     * without an id counts only if it is the newest of all, because it is otherwise from before an upgrade.
+     * Returns the newest file of each cluster that no restored one has replaced. A file without an id counts only if it
+     * is the newest of all, because it is otherwise from before an upgrade.
      */
     static List<String> latest(String prefix, List<String> files) {
-        Map<String, String> byCluster = new LinkedHashMap<>();
+        Map<String, BackupName> byCluster = new LinkedHashMap<>();
         for (BackupName name : newestFirst(prefix, files).toList()) {
             if (byCluster.isEmpty() || !name.cluster.isEmpty()) {
-                byCluster.putIfAbsent(name.cluster, name.file());
+                byCluster.putIfAbsent(name.cluster, name);
             }
         }
-        return List.copyOf(byCluster.values());
+        List<RestoreMarker> markers = RestoreMarker.in(prefix, files);
+        return byCluster.values().stream()
+                .filter(newest -> markers.stream()
+                        .noneMatch(
+                                marker -> byCluster.containsKey(marker.cluster()) && marker.replaces(newest, markers)))
+                .map(BackupName::file)
+                .toList();
     }
 }

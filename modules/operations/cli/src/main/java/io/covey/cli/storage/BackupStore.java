@@ -15,6 +15,8 @@ interface BackupStore {
     /** Adds the file that the writer creates atomically at the path that it is given. */
     BackupContents add(String name, Function<Path, BackupContents> writer) throws IOException;
 
+    void addEmpty(String name) throws IOException;
+
     InputStream open(String name) throws IOException;
 
     void delete(String name) throws IOException;

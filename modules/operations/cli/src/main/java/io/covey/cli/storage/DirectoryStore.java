@@ -40,6 +40,11 @@ record DirectoryStore(Path directory) implements BackupStore {
     }
 
     @Override
+    public void addEmpty(String name) throws IOException {
+        Files.write(directory.resolve(name), new byte[0]);
+    }
+
+    @Override
     public InputStream open(String name) throws IOException {
         return Files.newInputStream(directory.resolve(name));
     }

@@ -37,9 +37,24 @@ record RcloneStore(String remote, DirectoryStore staging) implements BackupStore
     }
 
     @Override
+    public void addEmpty(String name) throws IOException {
+        run("touch", pathOf(name));
+    }
+
+    @Override
     public InputStream open(String name) throws IOException {
         Process process = start("cat", pathOf(name));
         return new FilterInputStream(process.getInputStream()) {
+            /** Reports a failure of rclone, such as a wrong password, which would look like a truncated file. */
+            @Override
+            public int read(byte[] bytes, int offset, int length) throws IOException {
+                int count = super.read(bytes, offset, length);
+                if (count < 0) {
+                    awaitSuccess(process, "cat");
+                }
+                return count;
+            }
+
             @Override
             public void close() {
                 process.destroy(); // the reader verifies that the file was complete
@@ -60,11 +75,15 @@ record RcloneStore(String remote, DirectoryStore staging) implements BackupStore
         Process process = start(arguments);
         try (InputStream out = process.getInputStream()) {
             String output = new String(out.readAllBytes(), StandardCharsets.UTF_8);
-            int status = process.onExit().join().exitValue();
-            if (status != 0) {
-                throw new IOException("rclone " + arguments[0] + " exited with status " + status);
-            }
+            awaitSuccess(process, arguments[0]);
             return output;
+        }
+    }
+
+    private static void awaitSuccess(Process process, String command) throws IOException {
+        int status = process.onExit().join().exitValue();
+        if (status != 0) {
+            throw new IOException("rclone " + command + " exited with status " + status);
         }
     }
 

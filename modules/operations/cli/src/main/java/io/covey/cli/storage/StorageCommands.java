@@ -3,13 +3,17 @@ package io.covey.cli.storage;
 import static io.covey.cli.terminal.Terminal.printable;
 
 import io.covey.api.ClusterApi;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.cli.operator.OperatorCommand;
 import io.covey.cli.rest.Download;
 import io.covey.cli.rest.ManagementAddress;
 import io.covey.cli.terminal.ConfigurationOptions;
 import io.covey.cli.terminal.Terminal;
+import io.covey.config.ClusterKeys;
+import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.ConfigurationLoader;
+import io.covey.server.settings.ClusterReader;
 import io.covey.server.settings.Drill;
 import io.covey.storage.backup.BackupContents;
 import io.covey.storage.backup.BackupFile;
@@ -27,6 +31,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -159,6 +164,10 @@ public final class StorageCommands {
                 Terminal.out(spec)
                         .println("wrote " + contents.summary() + " to " + name.file() + " in " + store.location);
                 confirm(response);
+                Optional<RestoreMarker> marker = RestoreMarker.of(name, response.header(ClusterApi.RESTORED_HEADER));
+                if (marker.isPresent() && !files.list().contains(marker.get().file())) {
+                    files.addEmpty(marker.get().file());
+                }
                 for (String old : keep == null ? List.<String>of() : name.expired(files.list(), keep)) {
                     files.delete(old);
                     Terminal.out(spec).println("deleted " + old);
@@ -255,8 +264,8 @@ public final class StorageCommands {
                 throw new ConfigurationException(
                         "--partitions: '" + partitions + "' is not allowed; expected 1 to " + PARTITIONS_MAX);
             }
-            RestoreResult result =
-                    restore(new BackupRestore.Target(data, node, cluster, partitions == null ? 0 : partitions, drill));
+            RestoreResult result = restore(new BackupRestore.Target(
+                    data, node, cluster, partitions == null ? 0 : partitions, drill, formatLimit()));
             BackupContents contents = result.backup();
             PrintWriter out = Terminal.out(spec);
             out.println("restored " + contents.summary() + " to " + data);
@@ -282,6 +291,21 @@ public final class StorageCommands {
                 return OperatorCommand.INCOMPLETE;
             }
             return 0;
+        }
+
+        /** Returns the configured hold. An invalid configuration does not prevent a restore, which may be urgent. */
+        private int formatLimit() {
+            try {
+                Configuration given = ConfigurationLoader.loadExplicit(
+                        configuration.source().path(), System.getenv(), configuration.assignments, Map.of());
+                return given.shown(ClusterKeys.FORMAT_VERSION.name()) == null
+                        ? FormatVersion.NEWEST
+                        : ClusterReader.formatLimit(given);
+            } catch (ConfigurationException invalid) {
+                Terminal.err(spec)
+                        .println("covey: cannot check " + ClusterKeys.FORMAT_VERSION + ": " + invalid.getMessage());
+                return FormatVersion.NEWEST;
+            }
         }
 
         private RestoreResult restore(BackupRestore.Target target) {

@@ -2,9 +2,14 @@ package io.covey.cli.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.bucket.ApplyContext;
 import io.covey.bucket.Bucket;
+import io.covey.bucket.batch.Batch;
+import io.covey.bucket.command.Command;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.cli.Main;
+import io.covey.routing.ShardAddress;
 import io.covey.storage.backup.BackupFile;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -199,6 +204,26 @@ class BackupCommandTest {
         assertThat(restore(BACKUP, "a", "--node", "n1", "--partitions", "6")).isZero();
         assertThat(printed.toString()).contains("redistributed them to 6 partitions", "cluster.partitions=6");
         assertThat(restore(PARTIAL, "b", "--node", "n1", "--partitions", "6")).isEqualTo(1);
+    }
+
+    @Test
+    void restoreRejectsAHoldBelowTheFormatVersionOfTheData() throws Exception {
+        Bucket raised = new Bucket(BucketLimits.DEFAULT);
+        raised.apply(
+                new Batch(new ShardAddress(1, 0), 1, 1, List.of(new Command.Tick())),
+                new ApplyContext(1, ApplyContext.STANDALONE_TERM, true, node -> true, 1));
+        String backup = HEAD + PART_0 + text(BackupFile.part(1, raised));
+        String hold = "--set=cluster.format-version=";
+
+        assertThat(restore(backup, "a", "--node", "n1", "--drill", hold + 13)).isEqualTo(2);
+
+        assertThat(printed.toString())
+                .contains("cluster.format-version: 13 is not allowed, because the backup has format version "
+                        + FormatVersion.NEWEST);
+        assertThat(directory.resolve("a")).doesNotExist();
+        assertThat(restore(backup, "a", "--node", "n1", hold + FormatVersion.NEWEST))
+                .isZero();
+        assertThat(restore(BACKUP, "b", "--node", "n1", hold + 13)).isZero();
     }
 
     @Test

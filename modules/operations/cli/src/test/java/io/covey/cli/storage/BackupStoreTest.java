@@ -12,6 +12,8 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BackupStoreTest {
     private static final String UNMARKED = "mq-20200101T020000Z.backup";
@@ -60,6 +62,38 @@ class BackupStoreTest {
         assertThatThrownBy(() -> select("latest", NEWER, "mq-20210101T020000Z.backup"))
                 .hasMessageContaining("ambiguous");
         assertThat(select(NEWER, NEWER, OF_A_COPY)).isEqualTo(NEWER);
+    }
+
+    @Test
+    void latestTakesTheClusterThatHasReplacedTheOriginal() {
+        String replacesA = "mq-20200103T120000Z-0000000b-from-0000000a.restored";
+        assertThat(select("latest", UNMARKED, OLDER, NEWER, OF_A_COPY, replacesA))
+                .isEqualTo(OF_A_COPY);
+        assertThat(select("latest", OLDER, NEWER, replacesA))
+                .as("its files were deleted")
+                .isEqualTo(NEWER);
+
+        String third = "mq-20200105T020000Z-0000000c.backup";
+        assertThat(select(
+                        "latest",
+                        NEWER,
+                        OF_A_COPY,
+                        third,
+                        replacesA,
+                        "mq-20200104T120000Z-0000000c-from-0000000a.restored"))
+                .isEqualTo(third);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "mq-20200102T120000Z-0000000b-from-0000000a.restored", // the original was still running
+                "mq-20200103T120000Z-0000000b-from-0000000c.restored", // another original
+                "mq-2-20200103T120000Z-0000000b-from-0000000a.restored"
+            })
+    void latestDoesNotTakeACopyForASuccessor(String marker) {
+        assertThatThrownBy(() -> select("latest", OLDER, NEWER, OF_A_COPY, marker))
+                .hasMessageContainingAll("ambiguous", NEWER, OF_A_COPY);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.covey.management.cluster;
 
 import io.covey.admin.Administration;
+import io.covey.admin.LastBackup;
 import io.covey.admin.StoreFullException;
 import io.covey.admin.StoreUnavailableException;
 import io.covey.api.ClusterApi;
@@ -21,6 +22,7 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.io.IOException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -105,7 +107,12 @@ public final class BackupRoutes implements Routes {
             throw new ApiException(UNAVAILABLE, "another backup is in progress; try again when it is complete");
         }
         busy = true;
-        Future<Content> opened = vertx.executeBlocking(source::open, false);
+        Future<Optional<LastBackup.Restored>> lineage = Future.fromCompletionStage(
+                        administration.run(administration.lastBackup()::begin), vertx.getOrCreateContext())
+                .onFailure(
+                        cause -> LOG.warn("cannot record the cluster's id for a backup; cause={}", cause.getMessage()));
+        // A file without the record is still a complete backup.
+        Future<Content> opened = lineage.transform(recorded -> vertx.executeBlocking(source::open, false));
         context.addEndHandler(ended -> opened.onComplete(done -> {
             busy = false;
             if (done.succeeded()) {
@@ -118,6 +125,12 @@ public final class BackupRoutes implements Routes {
                     .putHeader(ClusterApi.CLUSTER_ID_HEADER, content.clusterId())
                     .putHeader("content-type", "application/octet-stream")
                     .putHeader("content-disposition", "attachment; filename=covey.backup");
+            if (lineage.succeeded()) {
+                lineage.result().ifPresent(restored -> context.response()
+                        .putHeader(
+                                ClusterApi.RESTORED_HEADER,
+                                restored.origin() + " " + restored.since().getEpochSecond()));
+            }
             send(context, content);
         });
     }

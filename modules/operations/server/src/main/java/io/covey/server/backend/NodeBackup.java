@@ -25,6 +25,16 @@ public final class NodeBackup implements BackupRoutes.Source {
         this.running = running;
     }
 
+    /** Returns the id in the names of a cluster's backup files, or the empty string while its data has no id. */
+    public static String clusterId(Backend backend) {
+        String dataId = backend.dataId();
+        return dataId.isEmpty() ? "" : idOf(dataId);
+    }
+
+    private static String idOf(String dataId) {
+        return HexFormat.of().toHexDigits(dataId.hashCode());
+    }
+
     @Override
     public BackupRoutes.Content open() throws IOException, InterruptedException {
         long begun = System.nanoTime();
@@ -33,7 +43,7 @@ public final class NodeBackup implements BackupRoutes.Source {
             if (spill == null) {
                 throw new IOException("the node is starting or stopping");
             }
-            String clusterId = HexFormat.of().toHexDigits(backend.dataId().hashCode());
+            String clusterId = idOf(backend.dataId());
             try {
                 OnlineBackup backup = OnlineBackup.begin(partitions, backend.backupMembers(), spill::suppliers);
                 return new BackupRoutes.Content(clusterId, backup::next, backup::close);

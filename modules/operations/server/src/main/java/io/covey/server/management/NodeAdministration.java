@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,12 +26,14 @@ public final class NodeAdministration implements RecordTransport, Administration
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.server.NodeAdministration");
 
     private final RunningNode running;
+    private final Supplier<String> backupId;
     private final Administration state;
     private volatile @Nullable Reload reload;
     private volatile @Nullable AuthenticatorChain chain;
 
-    public NodeAdministration(RunningNode running, boolean isClustered) {
+    public NodeAdministration(RunningNode running, boolean isClustered, Supplier<String> backupId) {
         this.running = running;
+        this.backupId = backupId;
         this.state = new Administration(this, running::clusterMillis, isClustered, this);
     }
 
@@ -102,6 +105,11 @@ public final class NodeAdministration implements RecordTransport, Administration
         if (current != null) {
             current.disconnectRevoked();
         }
+    }
+
+    @Override
+    public String backupId() {
+        return backupId.get();
     }
 
     @Override

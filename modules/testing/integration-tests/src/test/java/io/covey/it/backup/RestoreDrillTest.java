@@ -2,6 +2,7 @@ package io.covey.it.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.bucket.model.FormatVersion;
 import io.covey.it.BesideOthers;
 import io.covey.it.ConnectBytes;
 import io.covey.it.CoveyCommand;
@@ -13,6 +14,7 @@ import io.covey.it.Waiting;
 import io.covey.it.Wire;
 import io.covey.it.sink.KafkaServer;
 import io.covey.it.source.SourceTopic;
+import io.covey.storage.backup.BackupRestore;
 import io.covey.testkit.LoopbackPorts;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -24,6 +26,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
@@ -246,7 +249,85 @@ class RestoreDrillTest {
         covey(0, copy, "backup", "--store=" + backups, "--keep=1");
         copy.kill();
 
-        assertThat(backups.toFile().list()).hasSize(2);
+        assertThat(backups.toFile().list())
+                .filteredOn(name -> name.endsWith(".backup"))
+                .hasSize(2);
+    }
+
+    @Test
+    void latestFollowsAPromotedDrillUntilTheOriginalReturns(@TempDir Path backups, @TempDir Path data)
+            throws Exception {
+        covey(0, production, "backup", "--store=" + backups);
+        restore(backups, data.resolve("copy"), "--drill");
+        List<String> settings = List.of(
+                "sinks.promoted.type=kafka",
+                "sinks.promoted.servers=" + kafka.address(),
+                "sinks.promoted.topic=promoted",
+                "sinks.promoted.topics=standby/#",
+                "bridges.hub.enabled=false",
+                "bridges.hub.address=127.0.0.1:1",
+                "bridges.hub.topics=up/# out 1");
+        NodeProcess drill = startNode("node", data.resolve("copy"), settings);
+        drill.awaitReady();
+        covey(0, drill, "publish", "-t", "standby/1", "-m", "during the drill");
+        assertThat(drill.get("/metrics")).containsPattern("covey_format_version " + FormatVersion.NEWEST + "\\b");
+        drill.kill();
+
+        Files.delete(data.resolve("copy").resolve(BackupRestore.DRILL_FILE));
+        NodeProcess promoted = startNode("node", data.resolve("copy"), settings);
+        promoted.awaitReady();
+        Waiting.untilDone("the sink has delivered", () -> assertThat(kafka.read("promoted"))
+                .contains("during the drill"));
+        String written = covey(0, promoted, "backup", "--store=" + backups);
+        promoted.kill();
+
+        assertThat(written)
+                .contains(restore(backups, data.resolve("next"))
+                        .lines()
+                        .findFirst()
+                        .orElseThrow()
+                        .replace("restoring", "to"));
+        Waiting.untilDone("the original has a newer file", () -> {
+            covey(0, production, "backup", "--store=" + backups);
+            assertThat(CoveyCommand.run(
+                            2,
+                            "",
+                            List.of(
+                                    "restore",
+                                    "--from=latest",
+                                    "--store=" + backups,
+                                    "--node=node",
+                                    "--data=" + data.resolve("next"))))
+                    .contains("'latest' is ambiguous");
+        });
+    }
+
+    private static ProcessBuilder encrypted(String password, String... arguments) throws Exception {
+        ProcessBuilder command = withStore(arguments);
+        command.command().set(command.command().size() - 1, "--store=:crypt:");
+        command.environment()
+                .putAll(Map.of(
+                        "RCLONE_CRYPT_REMOTE", ":s3:backups/encrypted",
+                        "RCLONE_CRYPT_FILENAME_ENCRYPTION", "off",
+                        "RCLONE_CRYPT_PASSWORD",
+                                ObjectStore.run(0, store.command(List.of("rclone", "obscure", password)))
+                                        .strip()));
+        return command;
+    }
+
+    @Test
+    void anEncryptedFileNeedsItsPassword(@TempDir Path directory) throws Exception {
+        ObjectStore.run(0, encrypted("right", "backup", addressOf(production)));
+        Path data = directory.resolve("data");
+        String[] restore = {"restore", "--from=latest", "--node=node", "--data=" + data};
+
+        assertThat(ObjectStore.run(0, store.command(List.of("rclone", "cat", ":s3:backups/encrypted"))))
+                .startsWith("RCLONE")
+                .doesNotContain("x".repeat(100));
+        assertThat(ObjectStore.run(2, encrypted("wrong", restore)))
+                .contains("bad password", "rclone cat exited with status");
+        assertThat(data).doesNotExist();
+        assertThat(ObjectStore.run(0, encrypted("right", restore))).contains(", 1 stored users");
     }
 
     @Test

@@ -1,0 +1,75 @@
+package io.covey.cli.kubernetes;
+
+import io.covey.cli.rest.Download;
+import io.covey.config.ConfigurationException;
+import java.io.IOException;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Rejects a hold below the format version of the data. Reads that version from the nodes' metrics, which need no
+ * credentials.
+ *
+ * @param host resolves to all nodes, as the headless Service does
+ */
+record FormatRules(String host, int port, Consumer<String> reject, Consumer<String> warn) {
+    private static final Pattern METRIC = Pattern.compile("(?m)^covey_format_version(?:\\{.*})? ([1-9]\\d{0,8})\\b");
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final int METRICS_BYTES_MAX = 8 << 20;
+
+    /** Keeps the check within the deadline of its Job if no node of a large cluster responds. */
+    private static final int NODES_MAX = 5;
+
+    /**
+     * Checks the hold of the new release. Blocks.
+     *
+     * @param hold a version, or {@code auto}
+     */
+    void check(String hold) {
+        if (!hold.matches("\\d{1,9}")) {
+            return;
+        }
+        try {
+            int version = readVersion();
+            if (Integer.parseInt(hold) < version) {
+                reject.accept("formatVersion: " + hold + " is not allowed, because the data already has format version "
+                        + version + "; set auto or " + version);
+            }
+        } catch (IOException unknown) {
+            warn.accept("formatVersion was not compared with the data: " + unknown.getMessage());
+        }
+    }
+
+    private int readVersion() throws IOException {
+        InetAddress[] nodes;
+        try {
+            nodes = InetAddress.getAllByName(host);
+        } catch (UnknownHostException stopped) {
+            throw new IOException("no node is running", stopped);
+        }
+        String reason = "no node reports its format version, which needs a serving node of Covey 0.5 or newer";
+        for (int i = 0; i < Math.min(nodes.length, NODES_MAX); i++) {
+            try (Download metrics = Download.open(urlOf(nodes[i]), TIMEOUT)) {
+                Matcher found =
+                        METRIC.matcher(new String(metrics.readNBytes(METRICS_BYTES_MAX), StandardCharsets.UTF_8));
+                if (found.find()) {
+                    return Integer.parseInt(found.group(1));
+                }
+            } catch (ConfigurationException unreachable) {
+                reason = String.valueOf(unreachable.getMessage());
+            }
+        }
+        throw new IOException(reason);
+    }
+
+    private String urlOf(InetAddress node) {
+        String address = node instanceof Inet6Address ? "[" + node.getHostAddress() + "]" : node.getHostAddress();
+        return "http://" + address + ":" + port + "/metrics";
+    }
+}
