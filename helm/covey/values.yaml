@@ -147,9 +147,10 @@ backup:
   # The volume for backup files, as in a pod: {persistentVolumeClaim: {claimName: ...}}, {nfs: ...} or {csi: ...}.
   volume: {}
   # S3-compatible storage instead of the volume, which then only stages uploads and is optional. path: BUCKET/PREFIX.
-  # endpoint: a URL, or empty for AWS. existingSecret has AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and any options of
-  # rclone; empty uses workload identity, for which a restore needs an existing ServiceAccount.
-  s3: {path: "", endpoint: "", region: "", existingSecret: "", image: "rclone/rclone:1.73.3"}
+  # existingSecret has AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and any variables of rclone, such as RCLONE_S3_PROVIDER;
+  # empty uses workload identity, for which a restore needs an existing ServiceAccount. endpoint (a URL) and region
+  # override the Secret's; without an endpoint, the provider is AWS. encrypt needs RCLONE_CRYPT_PASSWORD in the Secret.
+  s3: {path: "", endpoint: "", region: "", existingSecret: "", encrypt: false, image: "rclone/rclone:1.73.3"}
   # A Secret whose key `credentials` has an operate token or USER:PASSWORD. If empty, a token is generated, which needs
   # cluster access and an empty management.tokensSecret.
   credentialsSecret: ""
@@ -157,10 +158,12 @@ backup:
   resources:
     requests: {cpu: 100m, memory: 256Mi}
     limits: {memory: 1Gi}
-  # The backup file that `helm install` restores: its name, or latest. Upgrades ignore it.
+  # The backup file that `helm install` restores: its name, or latest. An upgrade ignores it, unless the restore has failed.
   restore: ""
   # Whether this release is a restore drill: no sinks, sources, bridges, backups, monitoring or external addresses.
   drill: false
+  # Whether an upgrade with drill=false may turn a stopped drill into production.
+  promote: false
 
 websocket:
   # Whether to enable a listener for MQTT over WebSocket (path /mqtt).

@@ -157,7 +157,7 @@ fi
 {{- if or .State.restores (and (not .State.rolledOut) (get .State.installedFiles "start.sh" | contains "restored node")) }}
 # Without the restored node, the others would form an empty cluster. Once it has formed, any ready node will do.
 first={{ .State.name }}-0 nodes={{ .State.name }}-headless:8080
-while [ ! -d /data/node ] && [ "${COVEY_NODE__NAME:-}" != $first ]; do
+while [ "$1" = start ] && [ ! -d /data/node ] && [ "${COVEY_NODE__NAME:-}" != $first ]; do
   ! status=$(covey health ready --management $first.$nodes 2>&1) || break
   case $status in *"not formed yet"* | *"restore waits"*) break ;; esac
   ! covey health ready --management $nodes >/dev/null 2>&1 || break
@@ -165,6 +165,9 @@ while [ ! -d /data/node ] && [ "${COVEY_NODE__NAME:-}" != $first ]; do
   sleep 2
 done
 {{- end }}
+{{- end }}
+{{- if and .Values.backup.promote (not .Values.backup.drill) }}
+rm -f /data/node/drill
 {{- end }}
 # A running node applies such an update itself, but one that cannot start with its file may need it.
 update=${COVEY_NODE_CONFIG_SOURCE:-}

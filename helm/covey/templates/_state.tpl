@@ -25,12 +25,28 @@
   "founders" $founders
   "clustered" (gt $founders 1)
   "watchesReplicas" (and .Values.replicaWatch .Values.persistence.enabled (gt $founders 1))
-  "restores" (and $backup.restore .Release.IsInstall)
   "tokensSecret" (or .Values.management.tokensSecret (and $backup.enabled (not $backup.credentialsSecret) (print $name "-backup")))) }}
-{{ range list "initHotReload" "initReplicas" "initSecurity" "initSecretVolumes" "nestConfig" "initListeners" "initConfig" "validate" "initChecksum" }}
+{{ range list "initRestore" "initHotReload" "initReplicas" "initSecurity" "initSecretVolumes" "nestConfig" "initListeners" "initConfig" "validate" "initChecksum" }}
 {{ include (print "covey." .) $ }}
 {{ end }}
 {{ end }}
+{{- end }}
+
+{{/*
+If the restore fails, Helm creates none of the release's objects, but still accepts an upgrade. That must repeat the
+restore, or it would start an empty cluster. Only the hook's own claim may exist then; the restore never overwrites it.
+*/}}
+{{- define "covey.initRestore" }}
+{{ $restores := false }}
+{{ $claims := list }}
+{{ if .Values.backup.restore }}
+{{ $claims = include "covey.claimSizes" . | fromYaml | keys }}
+{{ $first := lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-0" .State.name) }}
+{{ $onlyOwnClaim := and (eq (len $claims) 1) (dig "metadata" "annotations" "helm.sh/hook" "" $first) }}
+{{ $retries := and .State.seesCluster (not (or .State.installed .State.installedFiles)) (or (not $claims) $onlyOwnClaim) }}
+{{ $restores = or .Release.IsInstall $retries }}
+{{ end }}
+{{ $_ := set (set .State "restores" $restores) "claimsBeforeRestore" $claims }}
 {{- end }}
 
 {{/*

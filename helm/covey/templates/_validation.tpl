@@ -126,8 +126,12 @@ backup.credentialsSecret: missing; the chart generates a token only with cluster
 backup.restore: needs cluster access; use helm install, or restore manually as in docs/guides/deploy/kubernetes-gitops.md
 {{- else if and .State.restores (not .Values.persistence.enabled) }}
 backup.restore: requires persistence.enabled
-{{- else if .State.restores }}
-{{- range include "covey.claimSizes" . | fromYaml | keys }}
+{{- else if and $backup.s3.encrypt (not (and $backup.s3.path $backup.s3.existingSecret)) }}
+backup.s3.encrypt: requires backup.s3.path, and backup.s3.existingSecret with the key RCLONE_CRYPT_PASSWORD
+{{- else if and $backup.promote $backup.drill (not .State.restores) }}
+backup.promote: cannot be combined with backup.drill; set backup.drill=false to promote the drill, or else backup.promote=false
+{{- else if and .State.restores .Release.IsInstall }}
+{{- range .State.claimsBeforeRestore }}
 backup.restore: the volume claim {{ . }} exists; delete the nodes' claims to replace their data, or unset backup.restore to keep it
 {{- end }}
 {{- end }}

@@ -26,9 +26,11 @@ spec:
         {{- include "covey.storePod" (list . "backup") | nindent 8 }}
 {{- end }}
 {{- if .State.restores }}
+{{- $events := "pre-install,pre-upgrade" }}
+{{- if not .State.claimsBeforeRestore }}
 ---
 # The first node's volume. The default delete policy would delete an existing claim of this name.
-{{- $hook := dict "helm.sh/hook" "pre-install" "helm.sh/hook-weight" "-1" "helm.sh/hook-delete-policy" "hook-failed" }}
+{{- $hook := dict "helm.sh/hook" $events "helm.sh/hook-weight" "-1" "helm.sh/hook-delete-policy" "hook-failed" }}
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -36,16 +38,18 @@ metadata:
   labels: {{ toJson .State.nodeLabels }}
   annotations: {{ merge $hook .Values.persistence.annotations | toJson }}
 {{- include "covey.claimSpec" .Values.persistence }}
+{{- end }}
 ---
 apiVersion: v1
 kind: ConfigMap-restore
-metadata: {annotations: {{ include "covey.hook" (list "pre-install" -1) }}}
+metadata: {annotations: {{ include "covey.hook" (list $events -1) }}}
 data: {covey.yaml: {{ toJson .State.file }}}
 ---
 # A completed pod would prevent the deletion of the claim, so the Job is deleted and leaves its log on the volume.
 apiVersion: batch/v1
 kind: Job-restore
-metadata: {annotations: {{ include "covey.hook" (list "pre-install" 0) }}}
+metadata:
+  annotations: {{ set (include "covey.hook" (list $events 0) | fromYaml) "helm.sh/hook-output-log-policy" "hook-failed" | toJson }}
 spec:
   backoffLimit: 0
   ttlSecondsAfterFinished: 3600
@@ -62,9 +66,24 @@ spec:
 {{- $name := .State.name }}
 {{- $backup := .Values.backup }}
 {{- $s3 := $backup.s3 }}
-{{- $store := printf "--prefix %s --store %s" $name (ternary "/backups" (print ":s3:" $s3.path) (not $s3.path)) }}
+{{- $location := or (and $s3.encrypt ":crypt:") (and $s3.path (print ":s3:" $s3.path)) "/backups" }}
+{{- $store := printf "--prefix %s --store %s" $name $location }}
+{{- $labels := set (include "covey.labels" . | fromYaml) "app.kubernetes.io/component" $task }}
 metadata:
-  labels: {{ set (include "covey.labels" . | fromYaml) "app.kubernetes.io/component" $task | toJson }}
+  # A mesh's proxy never exits, so the pod finishes only if it is a native sidecar, which needs Kubernetes 1.29.
+  annotations:
+    {{- if ge .State.kubernetes 29 }}
+    sidecar.istio.io/nativeSidecar: "true"
+    {{- range list "config.alpha" "config.beta" "config" }}
+    {{ . }}.linkerd.io/proxy-enable-native-sidecar: "true"
+    {{- end }}
+    # Linkerd rejects a native sidecar with this delay, which the namespace may have for the nodes.
+    config.alpha.linkerd.io/proxy-wait-before-exit-seconds: "0"
+    {{- else }}
+    linkerd.io/inject: disabled
+    {{- $_ := set $labels "sidecar.istio.io/inject" "false" }}
+    {{- end }}
+  labels: {{ toJson $labels }}
 spec:
   restartPolicy: Never
   {{- include "covey.podSettings" . | nindent 2 }}
@@ -93,6 +112,9 @@ spec:
         - -ec
         - |
           PATH=$PATH:/tmp
+          {{- if $s3.path }}
+          {{- include "covey.rcloneDefaults" $s3 | nindent 10 }}
+          {{- end }}
           {{- $files := print "/backups/" $name "-????????T??????Z.backup" }}
           options=$(covey {{ $task }} --help)
           case $options in
@@ -120,17 +142,13 @@ spec:
           covey backup --to /backups/{{ $name }}-"$(date -u +%Y%m%dT%H%M%SZ)".backup "$@"
           ls -r {{ $files }} | tail -n +{{ add1 $backup.keep }} | xargs -r rm -v
           {{- end }}
+      {{- $variables := dict "COVEY_CLUSTER_FORMAT_VERSION" (and $restores (toString .Values.formatVersion | replace "auto" "")) }}
       {{- if $s3.path }}
       envFrom: [{{ with $s3.existingSecret }}{secretRef: {name: {{ . }}}}{{ end }}]
-      env:
-        - {name: RCLONE_CONFIG, value: /dev/null}
-        - {name: RCLONE_S3_PROVIDER, value: {{ ternary "AWS" "Other" (not $s3.endpoint) }}}
-        - {name: RCLONE_S3_ENDPOINT, value: "{{ default "" $s3.endpoint }}"}
-        - {name: RCLONE_S3_REGION, value: "{{ default "" $s3.region }}"}
-        - {name: RCLONE_S3_ENV_AUTH, value: "true"}
-        - {name: RCLONE_S3_NO_CHECK_BUCKET, value: "true"}
-        - {name: AWS_EC2_METADATA_DISABLED, value: "{{ not (empty $s3.existingSecret) }}"}
+      {{- $_ := merge $variables (dict "RCLONE_CONFIG" "/dev/null" "RCLONE_S3_ENDPOINT" $s3.endpoint "RCLONE_S3_REGION" $s3.region) }}
+      {{- $_ := set $variables "AWS_EC2_METADATA_DISABLED" (toString (not (empty $s3.existingSecret))) }}
       {{- end }}
+      env: [{{ range $name, $value := $variables }}{{ if $value }}{name: {{ $name }}, value: {{ quote $value }}},{{ end }}{{ end }}]
       volumeMounts:
         - {name: tmp, mountPath: /tmp}
         - {name: backups, mountPath: /backups, readOnly: {{ $restores }}}
@@ -149,5 +167,21 @@ spec:
     {{- else }}
     - {name: settings, secret: {secretName: {{ default .State.tokensSecret $backup.credentialsSecret }}, defaultMode: 288}}
     {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* These are set by the script, because a variable of the container would override the Secret. Takes backup.s3. */}}
+{{- define "covey.rcloneDefaults" -}}
+provider=AWS
+[ -z "${RCLONE_S3_ENDPOINT:-}" ] || provider=Other
+export RCLONE_S3_PROVIDER="${RCLONE_S3_PROVIDER:-$provider}"
+export RCLONE_S3_ENV_AUTH="${RCLONE_S3_ENV_AUTH:-true}" RCLONE_S3_NO_CHECK_BUCKET="${RCLONE_S3_NO_CHECK_BUCKET:-true}"
+{{- if .encrypt }}
+if [ -z "${RCLONE_CRYPT_PASSWORD:-}" ]; then
+  echo "covey: backup.s3.encrypt needs the key RCLONE_CRYPT_PASSWORD in the Secret {{ .existingSecret }}" && exit 2
+fi
+export RCLONE_CRYPT_REMOTE=:s3:{{ .path }} RCLONE_CRYPT_FILENAME_ENCRYPTION="${RCLONE_CRYPT_FILENAME_ENCRYPTION:-off}"
+{{- else }}
+[ -z "${RCLONE_CRYPT_PASSWORD:-}" ] || echo "covey: RCLONE_CRYPT_PASSWORD is ignored, because backup.s3.encrypt is false"
 {{- end }}
 {{- end }}

@@ -10,7 +10,8 @@ new. It does not run before a rollback: a failure there leaves the release pendi
 {{- $metadata := printf "{annotations: %s}" (include "covey.hook" (list "pre-upgrade" -1)) }}
 {{- $release := dict
   "statefulSet" (include "covey.render" (list . "covey.statefulSet") | fromYaml)
-  "values" (pick .Values "replicaWatch" "autoscaling" "persistence" "scaleDownGuard") }}
+  "nodes" (dict "host" (print $name "-headless") "port" 8080)
+  "values" (set (pick .Values "replicaWatch" "autoscaling" "persistence" "scaleDownGuard" "formatVersion") "promote" .Values.backup.promote) }}
 {{- if .State.seesCluster }}
 {{- /* For a Job that cannot reach the API server. */}}
 {{- $_ := set $release "installed" (dict "statefulSet" .State.installed "configMap" (dict "data" (pick .State.installedFiles "covey.yaml"))) }}

@@ -2,8 +2,12 @@ package io.covey.helm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -142,6 +146,78 @@ class BackupJobsTest {
         assertThat(manifests.get("Job", Chart.NAME + "-restore").toString()).contains("hook-succeeded");
     }
 
+    private static Object restorePod(String values) {
+        return Manifests.at(Chart.renderWithHooks(values).get("Job", Chart.NAME + "-restore"), "spec.template");
+    }
+
+    /** Runs the restore with the variables of its Secret, which those of the container override, as in Kubernetes. */
+    private static PodShell.Outcome restoreFromS3(Path directory, String s3, Map<String, String> secret)
+            throws Exception {
+        Object container = Manifests.at(
+                restorePod("backup: {restore: latest, s3: {path: b/p, existingSecret: s3, " + s3 + "}}"),
+                "spec.containers.0");
+        Map<String, String> variables = new HashMap<>(secret);
+        Manifests.maps(Manifests.at(container, "env"))
+                .forEach(variable -> variables.put((String) variable.get("name"), (String) variable.get("value")));
+        PodShell pod = new PodShell(directory);
+        pod.write("data/restore.log", "");
+        return pod.run(
+                String.valueOf(Manifests.at(container, "command.2")),
+                CURRENT + "echo \"$@\"; env | grep ^RCLONE_",
+                variables);
+    }
+
+    @Test
+    void theSecretChoosesProviderEndpointAndRegion(@TempDir Path directory) throws Exception {
+        Map<String, String> secret =
+                Map.of("RCLONE_S3_PROVIDER", "Ceph", "RCLONE_S3_ENDPOINT", "http://a", "RCLONE_S3_REGION", "north");
+
+        assertThat(restoreFromS3(directory, "", secret).output().lines())
+                .contains("RCLONE_S3_PROVIDER=Ceph", "RCLONE_S3_ENDPOINT=http://a", "RCLONE_S3_REGION=north");
+        assertThat(restoreFromS3(directory, "endpoint: 'http://b', region: south", secret)
+                        .output()
+                        .lines())
+                .contains("RCLONE_S3_PROVIDER=Ceph", "RCLONE_S3_ENDPOINT=http://b", "RCLONE_S3_REGION=south");
+        assertThat(restoreFromS3(directory, "", Map.of("RCLONE_S3_ENDPOINT", "http://a"))
+                        .output()
+                        .lines())
+                .contains("RCLONE_S3_PROVIDER=Other");
+        assertThat(restoreFromS3(directory, "", Map.of()).output().lines())
+                .contains("RCLONE_S3_PROVIDER=AWS", "RCLONE_S3_ENV_AUTH=true", "RCLONE_S3_NO_CHECK_BUCKET=true");
+    }
+
+    @Test
+    void encryptionNeverFallsBackToPlaintext(@TempDir Path directory) throws Exception {
+        assertThat(restoreFromS3(directory, "encrypt: true", Map.of("RCLONE_CRYPT_PASSWORD", "x"))
+                        .output())
+                .contains("--store :crypt: ", "RCLONE_CRYPT_REMOTE=:s3:b/p\n");
+        assertThat(restoreFromS3(directory, "encrypt: true", Map.of()))
+                .isEqualTo(new PodShell.Outcome(
+                        2, "covey: backup.s3.encrypt needs the key RCLONE_CRYPT_PASSWORD in the Secret s3\n"));
+        assertThat(Chart.refusal("backup: {enabled: true, s3: {encrypt: true}, " + VOLUME + "}"))
+                .contains("backup.s3.encrypt: requires backup.s3.path");
+    }
+
+    @Test
+    void theRestoreGetsTheHold() {
+        assertThat(Manifests.maps(Manifests.at(restorePod(RESTORE + "\nformatVersion: 12"), "spec.containers.0.env")))
+                .containsExactly(Map.of("name", "COVEY_CLUSTER_FORMAT_VERSION", "value", "12"));
+    }
+
+    @Test
+    void aMeshInjectsANativeSidecarOrNone() {
+        String metadata = "spec.jobTemplate.spec.template.metadata";
+        Object backup = Manifests.at(Chart.render(BACKUP, "1.29.0").get("CronJob", Chart.NAME + "-backup"), metadata);
+        Object early = Manifests.at(Chart.render(BACKUP, "1.28.0").get("CronJob", Chart.NAME + "-backup"), metadata);
+
+        assertThat(List.of(backup, Manifests.at(restorePod(RESTORE), "metadata")))
+                .allSatisfy(pod -> assertThat(Manifests.map(Manifests.at(pod, "annotations")))
+                        .containsEntry("sidecar.istio.io/nativeSidecar", "true")
+                        .containsEntry("config.linkerd.io/proxy-enable-native-sidecar", "true"));
+        assertThat(Manifests.at(early, "annotations")).isEqualTo(Map.of("linkerd.io/inject", "disabled"));
+        assertThat(Manifests.map(Manifests.at(early, "labels"))).containsEntry("sidecar.istio.io/inject", "false");
+    }
+
     @Test
     void anUpgradeKeepsTheWaitUntilTheRestoredClusterIsReady() {
         Manifests restoring = Chart.render(RESTORE);
@@ -153,6 +229,18 @@ class BackupJobsTest {
                 .put("status", Map.of("currentRevision", "b", "updateRevision", "b", "readyReplicas", 3));
         FakeCluster.install(restoring);
         assertThat(PodShell.startScript(Chart.render("{}"))).doesNotContain("waiting for the restored node");
+    }
+
+    @Test
+    void theCheckOfACorrectionDoesNotWaitForTheRestoredNode(@TempDir Path directory) throws Exception {
+        FakeCluster.install(Chart.render(RESTORE));
+        String script = String.valueOf(
+                Manifests.at(Chart.renderWithHooks("{}").get("ConfigMap", Chart.NAME + "-check"), "data.start\\.sh"));
+
+        PodShell.Outcome outcome = new PodShell(directory)
+                .run("set -- check\n" + script.replace("sleep 2", "exit 1"), "[ $1 = check ]", Map.of("POD_ZONE", "a"));
+
+        assertThat(outcome).isEqualTo(new PodShell.Outcome(0, ""));
     }
 
     @Test
@@ -181,6 +269,44 @@ class BackupJobsTest {
                 .run(PodShell.startScript(Chart.render(RESTORE)), covey, Map.of("POD_ZONE", "a"));
 
         assertThat(outcome.output()).isEqualTo("covey: waiting for the restored node; node=demo-covey-0\nstarted\n");
+    }
+
+    /** Helm's library renders only installations, and no hooks. */
+    private static Path copyThatRendersUpgrades(Path directory) throws Exception {
+        try (Stream<Path> templates = Files.walk(Chart.copyTo(directory).resolve("templates"))) {
+            for (Path file : templates.filter(Files::isRegularFile).toList()) {
+                Files.writeString(
+                        file,
+                        Files.readString(file)
+                                .replace(".Release.IsInstall", "false")
+                                .replace("helm.sh/hook\":", "x\":")
+                                .replace("helm.sh/hook:", "x:"));
+            }
+        }
+        return directory;
+    }
+
+    @Test
+    void anUpgradeRepeatsOnlyARestoreThatHasFailed(@TempDir Path directory) throws Exception {
+        Path chart = copyThatRendersUpgrades(directory);
+        String claim =
+                "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data-demo-covey-%d, annotations: {%s}}}";
+        FakeCluster.install(Manifests.parse(claim.formatted(0, "helm.sh/hook: pre-install")));
+
+        Manifests retry = Chart.renderFrom(chart, RESTORE);
+
+        assertThat(retry.get("Job", Chart.NAME + "-restore").toString()).contains("pre-upgrade");
+        assertThat(retry.of("PersistentVolumeClaim")).isEmpty();
+        assertThat(PodShell.startScript(retry)).contains("waiting for the restored node");
+
+        FakeCluster.install(new Manifests(List.of(retry.statefulSet())));
+        assertThat(Chart.renderFrom(chart, RESTORE).toString()).doesNotContain(Chart.NAME + "-restore");
+
+        FakeCluster.clear();
+        FakeCluster.install(Manifests.parse(claim.formatted(0, "")));
+        assertThat(Chart.renderFrom(chart, RESTORE).toString())
+                .as("a node's claim")
+                .doesNotContain(Chart.NAME + "-restore");
     }
 
     @Test

@@ -5,6 +5,7 @@ import com.marcnuri.helm.LintResult;
 import com.marcnuri.helm.TemplateCommand;
 import io.covey.cli.kubernetes.UpgradeCheck;
 import io.covey.server.kubernetes.KubernetesApi;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitOption;
@@ -67,7 +68,9 @@ final class Chart {
     static List<String> checkUpgrade(Manifests withHooks, KubernetesApi api, Consumer<String> warn) {
         Map<String, Object> files =
                 Manifests.map(withHooks.get("ConfigMap", NAME + "-check").get("data"));
-        return UpgradeCheck.problems((String) files.get("release.json"), (String) files.get("covey.yaml"), api, warn);
+        JsonObject release = new JsonObject((String) files.get("release.json"));
+        release.getJsonObject("nodes").put("host", "127.0.0.1").put("port", FakeCluster.port());
+        return UpgradeCheck.problems(release.encode(), (String) files.get("covey.yaml"), api, warn);
     }
 
     static Manifests render(String values, String kubernetes) {

@@ -48,6 +48,8 @@ class DocumentedStepsTest {
                 "start/kubernetes-tutorial.md",
                 "guides/deploy/kubernetes.md",
                 "guides/deploy/kubernetes-gitops.md",
+                "guides/operate/kubernetes-backup.md",
+                "guides/operate/kubernetes-disaster-recovery.md",
                 "guides/operate/kubernetes-operations.md",
                 "guides/operate/kubernetes-scaling.md")) {
             lines.addAll(Files.readAllLines(Chart.repository("docs/" + page)));
@@ -58,7 +60,8 @@ class DocumentedStepsTest {
     private static String steps() throws IOException {
         return Files.readString(Chart.repository("scripts/lib/kubernetes-steps.sh"))
                 + Files.readString(Chart.repository("scripts/lib/kubernetes-values.sh"))
-                + Files.readString(Chart.repository("scripts/lib/kubernetes-drill.sh"));
+                + Files.readString(Chart.repository("scripts/lib/kubernetes-drill.sh"))
+                + Files.readString(Chart.repository("scripts/lib/kubernetes-region.sh"));
     }
 
     /** An upgrade is run by a function of the script that adds the values. */

@@ -120,6 +120,15 @@ final class FakeCluster {
         return !unreachable && OBJECTS.keySet().stream().anyMatch(path -> path.matches(".*/(statefulsets|pods)/.*"));
     }
 
+    /** Makes this server respond to {@code /metrics} as the nodes do. */
+    static void serveMetrics(String text) {
+        OBJECTS.put("/metrics", text);
+    }
+
+    static int port() {
+        return port;
+    }
+
     /** Returns the client that a pod would have. */
     static KubernetesApi api() {
         try {

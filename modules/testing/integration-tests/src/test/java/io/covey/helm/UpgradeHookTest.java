@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.covey.server.kubernetes.KubernetesApi;
+import io.covey.storage.backup.BackupRestore;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -131,6 +132,39 @@ class UpgradeHookTest {
                         Chart.refusal(
                                 "{persistence: {enabled: false}, nameOverride: x, fullnameOverride: demo-covey, backup: {drill: true}}"))
                 .contains("persistence.enabled: ", "nameOverride: ", "backup.drill: ");
+    }
+
+    @Test
+    void aHoldBelowTheFormatVersionOfTheDataIsRejected() {
+        FakeCluster.install(Chart.render("{}"));
+        Manifests held = Chart.renderWithHooks("formatVersion: 12");
+        FakeCluster.serveMetrics("# HELP covey_format_version 8\ncovey_format_version 13.0\n");
+
+        assertThat(problems(held))
+                .containsExactly("formatVersion: 12 is not allowed, because the data already has format version 13;"
+                        + " set auto or 13");
+        assertThat(problems(Chart.renderWithHooks("formatVersion: 13"))).isEmpty();
+        assertThat(warnings).isEmpty();
+
+        FakeCluster.serveMetrics("covey_format_version 0.0\n");
+        assertThat(problems(held)).isEmpty();
+        assertThat(warnings).singleElement().asString().contains("formatVersion was not compared with the data");
+    }
+
+    @Test
+    void onlyAStoppedDrillIsPromotedAndOnlyOnRequest() {
+        String promote = "backup: {promote: true}";
+        FakeCluster.install(Chart.render("backup: {drill: true}"));
+        assertThat(Chart.refusal("{}")).contains("this release is a drill");
+        assertThat(Chart.refusal(promote)).contains("scale the StatefulSet to 0 first");
+        assertThat(Chart.refusal("backup: {drill: true, promote: true}")).contains("set backup.drill=false");
+
+        FakeCluster.install(Chart.render("{replicaCount: 0, backup: {drill: true}}"));
+
+        assertThat(Chart.refusal("{}")).contains("this release is a drill");
+        assertThat(PodShell.startScript(Chart.render("backup: {drill: true}"))).doesNotContain("/data/node/drill");
+        assertThat(PodShell.startScript(Chart.render(promote)))
+                .contains("rm -f /data/node/" + BackupRestore.DRILL_FILE + "\n");
     }
 
     @Test
