@@ -6,13 +6,13 @@
 in_outside() { kubectl -n "$namespace" exec -i outside -- "$@"; }
 
 # Runs an S3 server and Kafka in one pod, from the programs of this machine. Sets OUTSIDE to its address.
-start_outside() {
+start_outside() { # [s3]: without Kafka
   kubectl -n "$namespace" run outside --image "$image" --image-pull-policy IfNotPresent --restart Never \
     --overrides '{"spec":{"terminationGracePeriodSeconds":1,"enableServiceLinks":false}}' --command -- \
     sh -c 'cd /tmp; until [ -f complete ]; do sleep 0.2; done; exec sh -ea start.sh' >&2
   kubectl -n "$namespace" wait --for=condition=Ready pod/outside --timeout=300s >&2
   OUTSIDE=$(kubectl -n "$namespace" get pod outside -o 'jsonpath={.status.podIP}')
-  mkdir -p outside/{lib,s3}
+  rm -rf outside && mkdir -p outside/{lib,s3}
   printf 'AWS_ACCESS_KEY_ID=covey\nAWS_SECRET_ACCESS_KEY=%s\n' "$(openssl rand -hex 16)" | tee s3.env >outside/s3.env
   ln -sf "$(command -v weed)" outside
   tr : '\n' <"$module/target/harness-classpath" | grep -vE 'covey-|/target/|rocksdb|helm|hazelcast|testcontainers|selenium|logback' |
@@ -35,6 +35,7 @@ TEXT
   cat >outside/start.sh <<TEXT
 . ./s3.env
 ./weed server -s3 -ip=$OUTSIDE -dir=s3 -master.telemetry=false -volume.max=50 -volume.minFreeSpace=0 &
+[ "${1:-}" != s3 ] || wait
 JAVA_TOOL_OPTIONS='-Xmx512m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC'
 java -cp 'lib/*' kafka.tools.StorageTool format -t coveyKubernetesTestAAA -c kafka.properties
 exec java -cp 'lib/*' kafka.Kafka kafka.properties

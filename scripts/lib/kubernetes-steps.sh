@@ -338,12 +338,12 @@ kubectl patch pv "$VOLUME" -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"
 COMMAND
   )"
   documented 'helm get values mqtt --namespace mqtt -o yaml >mqtt-values.yaml'
-  in_node covey publish restore/check scheduled --retain --qos 1 >&2 # only the scheduled backup has it
+  in_node covey publish restore/check "before-$step" --retain --qos 1 >&2 # only the scheduled backup has it
   upgrade --set 'backup.schedule=* * * * *'
   eventually 300 has_scheduled_backup
 }
 
-step_restore() { # also grows the partition count
+lose_namespace() { # but not its backups
   documented "PASSWORD=\$(kubectl -n mqtt get secret mqtt-covey-auth -o jsonpath='{.data.password}' | base64 -d)"
   take_backups
   start_over
@@ -354,14 +354,45 @@ COMMAND
   )"
   documented 'kubectl create namespace mqtt'
   documented 'kubectl apply -f backups.yaml'
-  documented 'helm install mqtt helm/covey --namespace mqtt -f mqtt-values.yaml --set-string auth.password="$PASSWORD" --set backup.restore=latest --timeout 1h' \
-    --set config.cluster.partitions=61
+}
+
+install_from_backup() { # further arguments of helm install
+  documented 'helm install mqtt helm/covey --namespace mqtt -f mqtt-values.yaml --set-string auth.password="$PASSWORD" --set backup.restore=latest --timeout 1h' "$@"
+}
+
+expect_restored() {
   documented 'kubectl -n mqtt rollout status statefulset/mqtt-covey' --timeout=900s
   documented 'kubectl -n mqtt exec mqtt-covey-0 -- cat /data/restore.log'
-  [[ "$(in_node covey retained restore/check)" == *restore/check* ]] || fail "the retained message was not restored"
+  [[ "$(in_node covey retained restore/check)" == *"before-$step"* ]] || fail "the newest retained message was not restored"
   [[ "$(in_node covey sessions)" == *reader-0* ]] || fail "the sessions were not restored"
   [ "$(password)" = "$PASSWORD" ] || fail "the restore changed the password"
   skipped+=("deleting the retained PersistentVolume $VOLUME")
+  released=yes
+}
+
+step_restore() { # also grows the partition count
+  lose_namespace
+  install_from_backup --set config.cluster.partitions=61
+  expect_restored
+}
+
+step_correct() { # after the step restore, the volume has the files of two clusters
+  expect_rejected 'formatVersion: 12 is not allowed, because the data' --set formatVersion=12
+  upgrade --set formatVersion=auto
+  lose_namespace
+  # Only the nodes get this variable, so the restored directory does not fit it.
+  ! install_from_backup --set 'formatVersion=12,extraEnv[0].name=COVEY_CLUSTER__PARTITIONS' --set-string 'extraEnv[0].value=7' ||
+    fail "the restore accepted a formatVersion below the backup's"
+  documented 'kubectl -n mqtt logs job/mqtt-covey-restore -c restore' 2>restore.log
+  grep -q 'because the backup has format version' restore.log || fail "the restore does not name the cause: $(cat restore.log)"
+  upgrade --set formatVersion=auto --timeout 1h
+  eventually 180 has_logged 1 'waiting for the restored node'
+  eventually 180 has_logged 0 cluster.partitions
+  documented 'kubectl -n mqtt logs mqtt-covey-0 -c covey'
+  echo 'extraEnv: []' >corrected.yaml
+  documented 'helm upgrade mqtt helm/covey --namespace mqtt --reuse-values -f corrected.yaml'
+  documented "kubectl -n mqtt delete pod -l app.kubernetes.io/component=node --wait=false"
+  expect_restored
 }
 
 step_volume() {
