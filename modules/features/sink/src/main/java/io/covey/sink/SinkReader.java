@@ -60,7 +60,7 @@ final class SinkReader {
         for (String key : configuration.keys()) {
             if (key.startsWith(prefix)) {
                 bySink.computeIfAbsent(Configuration.entryOf(key).substring(prefix.length()), sink -> new HashMap<>())
-                        .put(key, configuration.text(key));
+                        .put(key, configuration.fingerprint(key));
             }
         }
         return bySink.entrySet().stream()

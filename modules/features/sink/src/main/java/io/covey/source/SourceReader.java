@@ -82,9 +82,7 @@ final class SourceReader {
         List<String> topics = rule.topicFilters();
         Map<String, List<String>> sinks = sinksWritingTo(topics);
         Map<String, String> values = new TreeMap<>(Map.of("sinks", sinks.toString()));
-        configuration.keys().stream()
-                .filter(key -> key.startsWith(SourceKeys.SECTION + "." + name + "."))
-                .forEach(key -> values.put(key, configuration.text(key)));
+        values.putAll(configuration.section(SourceKeys.SECTION + "." + name + "."));
         values.put("properties", FileChecksum.of(get(SourceKeys.PROPERTIES_FILE)));
         boolean decodes = get(SourceKeys.SQL).toLowerCase(Locale.ROOT).contains("schema_");
         return new SourceSettings(

@@ -295,10 +295,16 @@ public final class Configuration {
         return Settings.reloadingOf(key) != Setting.Reloading.NONE;
     }
 
-    /** Returns the values of all keys that start with a prefix, to detect a change. Secrets are not masked. */
+    /** Returns a text that changes with a key's value, and with the path of its secret file. Secrets are not masked. */
+    public String fingerprint(String key) {
+        Path file = secretFile(key);
+        return file == null ? text(key) : text(key) + "\n" + file;
+    }
+
+    /** Returns the {@link #fingerprint} of each key that starts with a prefix, to detect a change. */
     public Map<String, String> section(String prefix) {
         Map<String, String> texts = new TreeMap<>();
-        values.subMap(prefix, prefix + Character.MAX_VALUE).forEach((key, value) -> texts.put(key, value.text()));
+        values.subMap(prefix, prefix + Character.MAX_VALUE).forEach((key, value) -> texts.put(key, fingerprint(key)));
         return texts;
     }
 

@@ -33,11 +33,29 @@ public record ReloadScope(Configuration applicable, List<String> restartRequired
             }
             return isApplicable(key, running, wanted);
         });
+        if (keys.stream().anyMatch(key -> open.contains(Configuration.entryOf(key)) && differs(key, running, wanted))) {
+            keys.addAll(authenticationKeys(running, wanted, wantedOpen));
+        }
         Configuration applicable = wanted.withValuesOf(running, keys);
-        keys.removeIf(key -> running.keys().contains(key)
-                && wanted.keys().contains(key)
-                && running.text(key).equals(wanted.text(key)));
+        keys.removeIf(key -> !differs(key, running, wanted));
         return new ReloadScope(applicable, List.copyOf(keys));
+    }
+
+    private static boolean differs(String key, Configuration running, Configuration wanted) {
+        return !running.keys().contains(key)
+                || !wanted.keys().contains(key)
+                || !running.fingerprint(key).equals(wanted.fingerprint(key));
+    }
+
+    /**
+     * Returns the keys that must wait for the restart of a changed listener. The new authentication may be safe only
+     * with its new address, client certificates or ACL file, and a new listener only with the new authentication.
+     */
+    private static List<String> authenticationKeys(Configuration running, Configuration wanted, Set<String> listeners) {
+        return wanted.keys().stream()
+                .filter(key -> key.startsWith("auth.") || listeners.contains(Configuration.entryOf(key)))
+                .filter(key -> !isSameSecretFile(running, wanted, key))
+                .toList();
     }
 
     private static Set<String> listenersOf(Configuration configuration) {

@@ -5,6 +5,7 @@ import io.covey.config.ClusterKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.Key;
+import io.covey.config.Secret;
 import io.covey.observability.BrokerMetrics;
 import io.covey.tls.CertificateException;
 import io.covey.tls.CertificateFiles;
@@ -88,11 +89,11 @@ public final class EventBusCertificate {
 
     private static ServerCertificate certificate(Configuration configuration) {
         String key = configuration.get(ClusterKeys.EVENT_BUS_KEY_FILE);
+        Secret password = configuration.get(ClusterKeys.EVENT_BUS_KEY_PASSWORD);
+        password.refresh(); // a key that was renewed without a reload may have a new password
         try {
             return ServerCertificate.read(new CertificateFiles(
-                    Path.of(configuration.text(CERTIFICATE)),
-                    key.isEmpty() ? null : Path.of(key),
-                    configuration.text(ClusterKeys.EVENT_BUS_KEY_PASSWORD)));
+                    Path.of(configuration.text(CERTIFICATE)), key.isEmpty() ? null : Path.of(key), password));
         } catch (CertificateException error) {
             throw configuration.unusable(
                     error.isOfKeyFile() && !key.isEmpty() ? ClusterKeys.EVENT_BUS_KEY_FILE : CERTIFICATE, error);
