@@ -26,6 +26,9 @@ public final class ConfigSource {
     private final Consumer<Path> check;
     private final Runnable reload;
 
+    /** Whether the node has applied its file only in part, so that the next update reloads it again. */
+    private boolean isPartial;
+
     /**
      * @param check throws a {@link ConfigurationException} for a file with which the node would not start
      * @param reload applies the node's own file, or throws a {@link ConfigurationException}
@@ -40,13 +43,13 @@ public final class ConfigSource {
     /**
      * Applies the source if it exists and has changed. Blocks.
      *
-     * @throws ConfigurationException if it is invalid; the node's file is then unchanged
+     * @throws ConfigurationException if it is invalid; the node's file then has the settings that the node runs with
      */
     public void update() {
         try {
             byte[] next = Files.readAllBytes(source);
             byte[] previous = Files.readAllBytes(own);
-            if (Arrays.equals(next, previous)) {
+            if (Arrays.equals(next, previous) && !isPartial) {
                 return;
             }
             check.accept(source);
@@ -65,6 +68,10 @@ public final class ConfigSource {
         try {
             overwrite(next);
             reload.run();
+            isPartial = false;
+        } catch (PartialReloadException partial) {
+            isPartial = true;
+            throw partial;
         } catch (ConfigurationException | IOException failure) {
             overwrite(previous);
             throw failure;

@@ -145,21 +145,28 @@ public final class Reload implements Runnable, RunningSettings {
             target.checkSinkChange(now);
             // The watcher of access.file waits until the file is stable, and reports errors only to the log.
             apply(now, !now.get(AccessKeys.FILE).isEmpty());
-            findHiddenKeys(key -> true);
-            List<String> later = Stream.concat(scope.restartRequired().stream(), target.changedStartupFiles().stream())
-                    .distinct()
-                    .toList();
-            if (!later.isEmpty()) {
-                LOG.warn("changed settings require a restart; keys={}", String.join(", ", later));
-            }
-            target.checkUsers();
-            return later;
         } catch (ConfigurationException invalid) {
-            ConfigurationException failure =
-                    new ConfigurationException(invalid.getMessage() + "; the previous version stays in effect");
-            LOG.warn("reload failed: {}", failure.getMessage());
-            throw failure;
+            throw logged(new ConfigurationException(invalid.getMessage() + "; the previous version stays in effect"));
         }
+        findHiddenKeys(key -> true);
+        List<String> later = Stream.concat(scope.restartRequired().stream(), target.changedStartupFiles().stream())
+                .distinct()
+                .toList();
+        if (!later.isEmpty()) {
+            LOG.warn("changed settings require a restart; keys={}", String.join(", ", later));
+        }
+        try {
+            target.checkUsers();
+        } catch (ConfigurationException invalid) {
+            throw logged(new PartialReloadException(invalid.getMessage()
+                    + "; everything else was reloaded, but here the previous version stays in effect"));
+        }
+        return later;
+    }
+
+    private static ConfigurationException logged(ConfigurationException failure) {
+        LOG.warn("reload failed: {}", failure.getMessage());
+        return failure;
     }
 
     /**

@@ -54,6 +54,23 @@ class ConfigSourceTest {
     }
 
     @Test
+    void aVersionThatWasAppliedInPartStaysAndIsRetried() throws IOException {
+        Files.writeString(source, "log: {level: warn}");
+        ConfigSource follower = new ConfigSource(source, own, ConfigurationLoader::checkEntries, () -> {
+            if (reloads.incrementAndGet() == 1) {
+                throw new PartialReloadException("a listener did not open");
+            }
+        });
+
+        assertThatThrownBy(follower::update).hasMessage("a listener did not open");
+        assertThat(own).hasContent("log: {level: warn}");
+
+        follower.update();
+        follower.update();
+        assertThat(reloads).hasValue(2);
+    }
+
+    @Test
     void aVersionThatTheRunningNodeRejectsIsReverted() throws IOException {
         Files.writeString(source, "log: {level: warn}");
 
