@@ -19,12 +19,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The configured ACL: the rules in {@code access.rules}, followed by those in {@code access.file}. Changes take effect
  * immediately, also for connected clients.
  */
 public final class AccessRules implements AccessControl {
+    private static final Logger LOG = LoggerFactory.getLogger(AccessRules.class);
+
     /** The maximum size of the ACL file, which is enough for more than a million rules. */
     private static final int BYTES_MAX = 64 << 20;
 
@@ -93,6 +97,9 @@ public final class AccessRules implements AccessControl {
                     service = next;
                     if (before != null) {
                         before.closeAfterPendingRequests();
+                    }
+                    if (before != null && next == null) {
+                        LOG.warn("access.http.url was removed; the service no longer restricts new connections");
                     }
                 },
                 next == null ? () -> {} : next::close);

@@ -9,6 +9,7 @@ import io.covey.auth.password.PasswordFileAuthProvider;
 import io.covey.auth.provider.AuthProvider;
 import io.covey.auth.provider.AuthThreadPool;
 import io.covey.auth.provider.VerifiedPasswordCache;
+import io.covey.auth.signature.SignatureAuthProvider;
 import io.covey.config.AuthKeys;
 import io.covey.config.ConfigurationException;
 import io.covey.config.Key;
@@ -18,7 +19,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -194,19 +195,31 @@ final class AuthProviders {
         return all;
     }
 
-    /** Lets the password files of this version decide about the clients of those that it replaces. */
+    /** Lets the password and signature files of this version decide about the clients of those that it replaces. */
     void succeed(AuthProviders previous) {
-        PasswordFileAuthProvider common = nodeWide.methods().stream()
-                .filter(PasswordFileAuthProvider.class::isInstance)
-                .map(PasswordFileAuthProvider.class::cast)
-                .findFirst()
-                .orElseThrow();
+        PasswordFileAuthProvider common =
+                nodeWideMethod(PasswordFileAuthProvider.class).orElseThrow();
         previous.passwordFiles.forEach((key, before) -> {
-            PasswordFileAuthProvider now = Objects.requireNonNullElse(passwordFiles.get(key), common);
+            PasswordFileAuthProvider now = Stream.concat(
+                            Stream.ofNullable(passwordFiles.get(key)),
+                            passwordFiles.values().stream().filter(before::watchesFileOf))
+                    .findFirst()
+                    .orElse(common);
             if (!now.equals(before)) {
                 before.replaceWith(now);
             }
         });
+        nodeWideMethod(SignatureAuthProvider.class)
+                .ifPresent(now -> previous.nodeWideMethod(SignatureAuthProvider.class)
+                        .filter(before -> !before.equals(now))
+                        .ifPresent(before -> before.replaceWith(now)));
+    }
+
+    private <T> Optional<T> nodeWideMethod(Class<T> type) {
+        return nodeWide.methods().stream()
+                .filter(type::isInstance)
+                .map(type::cast)
+                .findFirst();
     }
 
     /** Closes the backends that the other version does not use. */

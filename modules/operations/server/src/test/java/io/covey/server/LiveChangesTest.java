@@ -14,6 +14,7 @@ import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.sun.net.httpserver.HttpServer;
 import io.covey.auth.hash.PasswordHash;
 import io.covey.bucket.model.FormatVersion;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -126,6 +127,33 @@ class LiveChangesTest {
 
         bert.awaitClose();
         assertThat(anna.respondsToPing()).isTrue();
+    }
+
+    @Test
+    void aPasswordFileThatMovesToAListenerKeepsItsClients() throws Exception {
+        Path file = users("users", "anna", "bert");
+        start("auth.password-file=" + file);
+        PlainClient anna = connect(node.port(), "anna");
+        PlainClient bert = connect(node.port(), "bert");
+
+        node.reload("listeners.tcp.password-file=" + file);
+        users("users", "anna");
+
+        bert.awaitClose();
+        assertThat(anna.respondsToPing()).isTrue();
+    }
+
+    @Test
+    void anInvalidPasswordFileIsReportedBesideWhatWasApplied() throws Exception {
+        Path file = users("users", "anna");
+        start("auth.password-file=" + file);
+        Files.writeString(file, "no hash");
+
+        assertThatThrownBy(() -> node.reload("auth.password-file=" + file, "storage.backup-max-age=60"))
+                .hasMessageContainingAll("auth.password-file", "everything else was reloaded");
+
+        node.await("/metrics", "covey_backup_age_limit_seconds 60");
+        assertThat(reasonOf(node.port(), "anna")).isZero();
     }
 
     @Test
@@ -326,6 +354,18 @@ class LiveChangesTest {
         client.publish("a", new byte[0]);
         assertThat(new String(client.read(), ISO_8859_1)).contains("sender-client-id");
         assertThatThrownBy(() -> node.reload("cluster.format-version=9")).hasMessageContaining("cannot be lowered");
+    }
+
+    @Test
+    void receiptTopicsApplyToTheNextMessage() throws Exception {
+        start();
+        PlainClient client = connect(node.port(), null);
+        client.subscribe("$events/delivery_dropped");
+
+        assertThat(node.reload("mqtt.receipt-topics=commands/#")).isEmpty();
+        node.api("POST", "publish", JsonObject.of("topic", "commands/a", "payload", "1", "qos", 1));
+
+        assertThat(new String(client.read(), ISO_8859_1)).contains("commands/a", "no_subscribers");
     }
 
     @Test

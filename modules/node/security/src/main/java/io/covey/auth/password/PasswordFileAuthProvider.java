@@ -107,6 +107,11 @@ public final class PasswordFileAuthProvider implements AuthProvider {
         return other.equals(path);
     }
 
+    /** Returns whether both providers watch the same file. */
+    public boolean watchesFileOf(PasswordFileAuthProvider other) {
+        return path != null && other.watches(path);
+    }
+
     /** Returns a provider for another position in the chain. It shares the file, which may have a million users. */
     public PasswordFileAuthProvider moved(boolean isLastNow) {
         return isLastNow == isLast

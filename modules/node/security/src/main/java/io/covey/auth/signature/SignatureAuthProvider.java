@@ -13,6 +13,7 @@ import java.util.Base64;
 import java.util.function.Consumer;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Authenticates clients that sign with an access key, as with Aliyun's MQ for IoT. The user name is the access key, or
@@ -26,6 +27,9 @@ public final class SignatureAuthProvider implements AuthProvider {
 
     private final WatchedFile<SignatureKeys> keys;
     private volatile boolean isClosed;
+
+    /** The provider that has replaced this one in a reload. It decides whether this one's clients may stay. */
+    private volatile @Nullable SignatureAuthProvider successor;
 
     private SignatureAuthProvider(WatchedFile<SignatureKeys> keys) {
         this.keys = keys;
@@ -50,14 +54,24 @@ public final class SignatureAuthProvider implements AuthProvider {
         } else if (isSigned(client, secret)) {
             answer.accept(AuthResult.accepted(
                     accessKey,
-                    () -> !isClosed && secret.equals(keys.content().secretOf(accessKey))
-                            ? null
-                            : "the client's access key was deleted or changed"));
+                    () -> hasKey(accessKey, secret) ? null : "the client's access key was deleted or changed"));
         } else {
             answer.accept(AuthResult.refused("the signature does not match the client id and access key;"
                     + " the password is"
                     + " Base64(HMAC-SHA1(secret key, client id or group id))"));
         }
+    }
+
+    /** Keeps this provider's clients connected for as long as the other provider has their keys. */
+    public void replaceWith(SignatureAuthProvider other) {
+        successor = other;
+    }
+
+    private boolean hasKey(String accessKey, String secret) {
+        SignatureAuthProvider next = successor;
+        return next == null
+                ? !isClosed && secret.equals(keys.content().secretOf(accessKey))
+                : next.hasKey(accessKey, secret);
     }
 
     private static String accessKey(String user) {

@@ -10,8 +10,13 @@ import io.covey.it.NumberedTraffic;
 import io.covey.it.Waiting;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -100,7 +105,31 @@ class LiveClusterChangesTest {
 
             rejoin(cluster);
             traffic.awaitProgress(100);
+            enableRebalancing(cluster);
             traffic.finishAndVerify(1_000);
+        }
+    }
+
+    private void enableRebalancing(ClusterProcesses cluster) throws IOException {
+        byte[] connect = {0x10, 12, 0, 4, 'M', 'Q', 'T', 'T', 4, 2, 0, 0, 0, 0};
+        List<Socket> idle = new ArrayList<>();
+        try {
+            for (int i = 0; i < 60; i++) {
+                idle.add(new Socket(
+                        InetAddress.getLoopbackAddress(), cluster.node(0).mqttPort()));
+                idle.get(i).getOutputStream().write(connect);
+            }
+            for (int node = 0; node < NODES; node++) {
+                Files.writeString(file(node), "\ncluster.rebalance: auto", StandardOpenOption.APPEND);
+            }
+            assertThat(cluster.node(0).post("/api/v1/reload", "{}")).doesNotContain("cluster.rebalance");
+            Waiting.atMost(Duration.ofMinutes(3))
+                    .pollInterval(Duration.ofMillis(500))
+                    .until(() -> NodeMetrics.of(cluster.node(0)).sum("covey_connections_rebalanced_total") > 0);
+        } finally {
+            for (Socket each : idle) {
+                each.close();
+            }
         }
     }
 
