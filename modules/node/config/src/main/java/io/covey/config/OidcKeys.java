@@ -78,6 +78,10 @@ public final class OidcKeys {
                     + "settings")
             .text("");
 
+    public static final Key<Secret> PROXY_PASSWORD = KEYS.define("management.oidc.proxy-password")
+            .describe("password for the user in management.oidc.proxy, instead of one in that URL")
+            .secret();
+
     public static final Key<Duration> TIMEOUT = KEYS.define("management.oidc.timeout")
             .describe("deadline of each request to the provider")
             .tuning()

@@ -30,10 +30,16 @@ public final class HttpSettings {
     private final Secret authorization;
 
     private final @Nullable HttpUrl proxy;
+    private final Secret proxyPassword;
 
     private HttpSettings(
-            Configuration configuration, HttpKeys keys, String urlText, @Nullable ClientCertificate certificate) {
+            Configuration configuration,
+            HttpKeys keys,
+            String urlText,
+            @Nullable ClientCertificate certificate,
+            Secret proxyPassword) {
         this.certificate = certificate;
+        this.proxyPassword = proxyPassword;
         url = url(configuration, keys.url(), urlText);
         timeoutMillis = configuration.millis(keys.timeout());
         trusted = trusted(configuration, keys.caFile());
@@ -47,7 +53,7 @@ public final class HttpSettings {
      * @throws ConfigurationException if a value is invalid or the CA file is unusable
      */
     public static HttpSettings read(Configuration configuration, HttpKeys keys) {
-        return new HttpSettings(configuration, keys, configuration.text(keys.url()), null);
+        return new HttpSettings(configuration, keys, configuration.text(keys.url()), null, Secret.of(""));
     }
 
     /**
@@ -59,7 +65,18 @@ public final class HttpSettings {
      */
     public static HttpSettings read(
             Configuration configuration, HttpKeys keys, String url, @Nullable ClientCertificate certificate) {
-        return new HttpSettings(configuration, keys, url, certificate);
+        return new HttpSettings(configuration, keys, url, certificate, Secret.of(""));
+    }
+
+    /**
+     * Reads and validates the keys of an endpoint whose proxy password has a key of its own.
+     *
+     * @param proxyPassword replaces the one in the proxy's URL unless it is empty; the caller refreshes it
+     * @throws ConfigurationException if a value is invalid or the CA file is unusable
+     */
+    public static HttpSettings readWithProxyPassword(
+            Configuration configuration, HttpKeys keys, String url, Secret proxyPassword) {
+        return new HttpSettings(configuration, keys, url, null, proxyPassword);
     }
 
     /** Reloads the CA file and the client certificate. Blocks on disk I/O. */
@@ -129,9 +146,11 @@ public final class HttpSettings {
         if (proxy != null) {
             ProxyOptions options = new ProxyOptions().setHost(proxy.host()).setPort(proxy.port());
             String[] credentials = proxy.userInfo().split(":", 2);
+            String separate = proxyPassword.text();
+            String password = separate.isEmpty() && credentials.length > 1 ? credentials[1] : separate;
             return proxy.userInfo().isEmpty()
                     ? options
-                    : options.setUsername(credentials[0]).setPassword(credentials.length > 1 ? credentials[1] : "");
+                    : options.setUsername(credentials[0]).setPassword(password);
         }
         ProxySelector selector = ProxySelector.getDefault();
         Proxy system = selector == null

@@ -46,6 +46,7 @@ class CredentialRotationTest {
             Map.entry("sinks.x.signing-secret", "HttpTargetTest#signsWithTheCurrentSecretFile"),
             Map.entry("sources.x.password", "SourceCredentialsTest#theNextConsumerUsesTheCurrentPasswordFile"),
             Map.entry("management.oidc.client-secret", "OidcProviderTest#theTokenRequestHasTheCurrentClientSecret"),
+            Map.entry("management.oidc.proxy-password", "OidcProviderTest#theProxyGetsTheCurrentPassword"),
             Map.entry("cluster.secret", CLUSTER_SECRET),
             Map.entry("cluster.former-secret", CLUSTER_SECRET),
             Map.entry("cluster.event-bus.key-password", "EventBusTlsTest#aRunningNodeTakesANewCertificate"),
@@ -126,8 +127,11 @@ class CredentialRotationTest {
             List<String> settings = new ArrayList<>(List.of(SENT.get(key)
                     .replace("PEER", "127.0.0.1:" + peer.getLocalPort())
                     .split(" ")));
-            settings.add(key + "-file=" + write("first-credential"));
+            settings.add(key + "=first-credential");
             try (ManagedNode node = new ManagedNode(directory.resolve("data"), settings.toArray(String[]::new))) {
+                // The text stays the same, so only the file shows that the node must follow it from now on.
+                settings.set(settings.size() - 1, key + "-file=" + write("first-credential"));
+                assertThat(node.reload(settings.toArray(String[]::new))).isEmpty();
                 Thread clients = new Thread(() -> keepPublishing(node.port()));
                 clients.start();
                 try {

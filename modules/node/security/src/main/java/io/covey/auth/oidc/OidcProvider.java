@@ -86,6 +86,7 @@ public final class OidcProvider implements AutoCloseable {
         }
         readCredentials();
         settings.clientSecret.refresh();
+        settings.proxyPassword.refresh();
         var unused = keys().thenAccept(JwksKeySource::refresh); // the discovery and the key source log their failures
     }
 

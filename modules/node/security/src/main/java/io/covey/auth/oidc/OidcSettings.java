@@ -39,11 +39,20 @@ public final class OidcSettings {
     final Configuration configuration;
     final String issuer;
     final Secret clientSecret;
+    final Secret proxyPassword;
 
     private OidcSettings(Configuration configuration) {
         this.configuration = configuration;
         this.issuer = configuration.get(OidcKeys.ISSUER);
         this.clientSecret = configuration.get(OidcKeys.CLIENT_SECRET);
+        this.proxyPassword = configuration.get(OidcKeys.PROXY_PASSWORD);
+        if (!proxyPassword.text().isEmpty()
+                && !configuration.get(OidcKeys.PROXY).contains("@")) {
+            throw configuration.notAllowed(
+                    OidcKeys.PROXY,
+                    configuration.get(OidcKeys.PROXY),
+                    "http://USER@HOST:PORT, because " + OidcKeys.PROXY_PASSWORD + " is set");
+        }
         require(OidcKeys.AUDIENCE, "the value of the claim aud, or tokens for other applications would be accepted");
         require(OidcKeys.ROLE_CLAIM, "the name of a claim such as groups; there is no default role");
         if (ROLES.stream().allMatch(role -> configuration.get(role.getValue()).isEmpty())) {
@@ -148,7 +157,7 @@ public final class OidcSettings {
     }
 
     HttpSettings http(String url) {
-        return HttpSettings.read(configuration, HTTP, url, null);
+        return HttpSettings.readWithProxyPassword(configuration, HTTP, url, proxyPassword);
     }
 
     /** Returns the headers with which the keys and the discovery document are fetched. Blocks on disk I/O. */

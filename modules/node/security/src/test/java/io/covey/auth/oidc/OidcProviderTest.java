@@ -19,8 +19,10 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jose4j.jwk.EcJwkGenerator;
 import org.jose4j.jwk.JsonWebKeySet;
 import org.jose4j.jwk.PublicJsonWebKey;
@@ -177,6 +179,29 @@ class OidcProviderTest {
                 .failsWithin(Duration.ofSeconds(30));
         assertThat(sent)
                 .isCompletedWithValue("Basic " + Base64.getEncoder().encodeToString("covey:second".getBytes(UTF_8)));
+    }
+
+    @Test
+    void theProxyGetsTheCurrentPassword() throws Exception {
+        Set<String> sent = ConcurrentHashMap.newKeySet();
+        server.removeContext("/.well-known/openid-configuration");
+        server.createContext("/", exchange -> {
+            sent.add(String.valueOf(exchange.getRequestHeaders().getFirst("Proxy-Authorization")));
+            exchange.sendResponseHeaders(407, -1);
+            exchange.close();
+        });
+        Path file = Files.writeString(directory.resolve("secret"), "first");
+        provider = new OidcProvider(
+                settings("proxy=" + issuer.replace("//", "//u@"), "proxy-password-file=" + file), () -> "");
+
+        Files.writeString(file, "second");
+
+        String expected = "Basic " + Base64.getEncoder().encodeToString("u:second".getBytes(UTF_8));
+        while (!sent.contains(expected)) { // until the timeout of the class
+            provider.refresh();
+            Thread.sleep(100);
+        }
+        assertThat(sent).doesNotContain("null");
     }
 
     @Test

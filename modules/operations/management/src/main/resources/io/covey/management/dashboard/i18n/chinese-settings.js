@@ -66,6 +66,7 @@ export default {
   'management.oidc.token-file': '包含 Bearer 令牌的文件，用于获取密钥和发现文档（Kubernetes API 服务器需要）；每次请求都重新读取',
   'management.oidc.ca-file': '用于验证提供方的 CA 证书；变更后自动重新加载；为空：使用 JVM 的信任库',
   'management.oidc.proxy': '访问提供方的 HTTP 代理，格式为 http://[USER:PASSWORD@]HOST:PORT；为空：使用 JVM 的代理设置',
+  'management.oidc.proxy-password': 'management.oidc.proxy 中用户的密码，代替写在该 URL 中的密码',
   'management.oidc.timeout': '对提供方的每个请求的超时时间',
   'management.tokens-file': 'API 令牌，每行一个，格式为 read TOKEN 或 operate TOKEN；也可以写成 sha256: 加令牌的哈希值；文件变化时重新加载',
   'management.trust-local': '来自节点本机的请求是否无需凭据。在反向代理或 sidecar 之后请设为 false，此时 covey 命令使用 storage.directory 中的令牌文件',
