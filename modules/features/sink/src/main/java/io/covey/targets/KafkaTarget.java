@@ -17,9 +17,13 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Writes records to Kafka, either through one idempotent producer or through a transactional one for each queue. */
 final class KafkaTarget implements SinkTarget {
+    private static final Logger LOG = LoggerFactory.getLogger(KafkaTarget.class);
+
     /** These threads only encode and enqueue, unless a topic is missing or the buffer is full. */
     private static final int SHARED_THREADS = 4;
 
@@ -101,7 +105,12 @@ final class KafkaTarget implements SinkTarget {
             throw new KafkaException(Reasons.CLOSED);
         }
         String password = settings.clients.security.reload();
-        if (!password.equals(sharedPassword) || (shared != null && shared.hasDied())) {
+        if (shared != null && shared.hasDied()) {
+            LOG.error(
+                    "the network thread of a Kafka producer has died, replacing the producer; sink={}", settings.sink);
+            discard();
+        }
+        if (!password.equals(sharedPassword)) {
             discard();
             sharedPassword = password;
         }
