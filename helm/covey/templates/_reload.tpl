@@ -17,11 +17,12 @@ only the installed release shows which of these an upgrade does.
 {{ $fixed = regexReplaceAll (printf `\n"(%s)(-file)?": .*` $patterns) $fixed "" }}
 {{ end }}
 {{ $listeners := dict }}
-{{ $hasTenants := regexMatch `\n"(tenancy\.attribute|listeners\.[^."]+\.tenant)": "?[^"]` $fixed }}
+{{ $hasTenants := regexMatch `\n"tenancy\.attribute": "?[^"]` $fixed }}
 {{ if .State.hotReload }}
 {{ range $name, $keys := .State.config.listeners }}
 {{ if ne (toString (default dict $keys).enabled) "false" }}
 {{ $_ := set $listeners $name (regexFindAll (printf `\n"listeners\.%s\..*` $name) $fixed -1 | join "" | sha256sum) }}
+{{ if (default dict $keys).tenant }}{{ $hasTenants = true }}{{ end }}
 {{ end }}
 {{ end }}
 {{ $fixed = regexReplaceAll `\n"listeners\..*` $fixed "" }}
@@ -36,7 +37,9 @@ only the installed release shows which of these an upgrade does.
 {{ $keeps := eq $before.common $common }}
 {{ range $name, $sum := $listeners }}{{ $keeps = and $keeps (eq $sum (get $before.listeners $name | default $sum)) }}{{ end }}
 {{ if $keeps }}
+{{/* A pod may not have closed a removed listener yet, and a rollback can bring one back, so its settings are kept. */}}
 {{ $_ := set (set $pods "checksum" $installed) "ports" $before.ports }}
+{{ $_ := set $pods "listeners" (merge $listeners $before.listeners) }}
 {{ else if eq $pods.checksum $installed }}
 {{ $_ := set $pods "checksum" (sha256sum $installed) }}
 {{ end }}

@@ -101,8 +101,7 @@ class ConfigurationChangeTest {
     @Test
     void aNewListenerIsServedByItsNumberAndAChangedOneRestartsThePods() {
         String listener = "config: {listeners: {extra: {host: 0.0.0.0, port: %d}}}";
-        String first = checksum(upgrade(listener.formatted(1884)));
-        upgrade("{}");
+        String first = checksum(upgrade("{}"));
 
         Manifests added = upgrade(listener.formatted(1885));
         assertThat(checksum(added)).isEqualTo(first);
@@ -116,6 +115,17 @@ class ConfigurationChangeTest {
         assertThat(upgrade(listener.formatted(1884)).pod()).isEqualTo(changed.pod());
         assertThat(checksum(upgrade("config: {listeners: {other: {port: 1886, tenant: first}}}")))
                 .isNotEqualTo(checksum(changed));
+    }
+
+    @Test
+    void aListenerThatReturnsChangedOrEnablesTheFirstTenantRestartsThePods() {
+        String listener = "config: {listeners: {extra: {port: %d}}}";
+        String tenant = "config: {listeners: {first: {port: 1886, tenant: first, enabled: %s}}}";
+        String first = checksum(upgrade(listener.formatted(1884)));
+
+        assertThat(checksum(upgrade("{}"))).isEqualTo(first);
+        assertThat(checksum(upgrade(listener.formatted(1885)))).isNotEqualTo(first);
+        assertThat(checksum(upgrade(tenant.formatted(false)))).isNotEqualTo(checksum(upgrade(tenant.formatted(true))));
     }
 
     @Test
