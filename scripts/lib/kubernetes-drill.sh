@@ -6,7 +6,7 @@
 in_outside() { kubectl -n "$namespace" exec -i outside -- "$@"; }
 
 # Runs an S3 server and Kafka in one pod, from the programs of this machine. Sets OUTSIDE to its address.
-start_outside() { # [s3]: without Kafka
+start_outside() { # s3, or all for Kafka too
   kubectl -n "$namespace" run outside --image "$image" --image-pull-policy IfNotPresent --restart Never \
     --overrides '{"spec":{"terminationGracePeriodSeconds":1,"enableServiceLinks":false}}' --command -- \
     sh -c 'cd /tmp; until [ -f complete ]; do sleep 0.2; done; exec sh -ea start.sh' >&2
@@ -35,7 +35,7 @@ TEXT
   cat >outside/start.sh <<TEXT
 . ./s3.env
 ./weed server -s3 -ip=$OUTSIDE -dir=s3 -master.telemetry=false -volume.max=50 -volume.minFreeSpace=0 &
-[ "${1:-}" != s3 ] || wait
+[ "$1" != s3 ] || wait
 JAVA_TOOL_OPTIONS='-Xmx512m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC'
 java -cp 'lib/*' kafka.tools.StorageTool format -t coveyKubernetesTestAAA -c kafka.properties
 exec java -cp 'lib/*' kafka.Kafka kafka.properties
@@ -60,7 +60,7 @@ send_orders() { # NUMBER...: each passes the sink, Kafka and the source, and end
 has_commands() { [ "$(in_node covey queue pump-1 | grep -c 'commands/pumps/')" = "$1" ]; }
 
 prepare_production() { # the readers of the load accept only its own payloads under orders/
-  start_outside
+  start_outside all
   cat >outside.yaml <<YAML
 networkPolicy: {egress: {enabled: true, rules: [{to: [{ipBlock: {cidr: $OUTSIDE/32}}]}]}}
 config:

@@ -7,7 +7,7 @@
 region_sessions=100000
 region_broadcasts=10
 
-# Writes values that add what a mesh injects when a pod asks for a native sidecar.
+# Writes values that add what a mesh injects when a pod requests a native sidecar.
 write_sidecar_values() {
   local pod="{spec: {initContainers: [{name: proxy, restartPolicy: Always, image: '$image', imagePullPolicy: IfNotPresent,
     command: [sh, -c, 'trap exit TERM; sleep 86400 & wait']}]}}"
@@ -107,6 +107,7 @@ promote_drill() {
 
 expect_successor_is_latest() {
   local begun
+  upgrade --set backup.promote=false
   tick
   begun=$SECONDS
   documented 'kubectl -n mqtt create job first-backup --from=cronjob/mqtt-covey-backup'

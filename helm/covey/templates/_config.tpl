@@ -154,7 +154,7 @@ if [ "${#secret}" -lt 32 ]; then
   export COVEY_CLUSTER_ENCRYPTION=disabled
 fi
 {{- end }}
-{{- if or .State.restores (and (not .State.rolledOut) (get .State.installedFiles "start.sh" | contains "restored node")) }}
+{{- if or .State.restores (and (not (and .State.rolledOut .State.running)) (get .State.installedFiles "start.sh" | contains "restored node")) }}
 # Without the restored node, the others would form an empty cluster. Once it has formed, any ready node will do.
 first={{ .State.name }}-0 nodes={{ .State.name }}-headless:8080
 while [ "$1" = start ] && [ ! -d /data/node ] && [ "${COVEY_NODE__NAME:-}" != $first ]; do

@@ -37,16 +37,17 @@ If the restore fails, Helm creates none of the release's objects, but still acce
 restore, or it would start an empty cluster. Only the hook's own claim may exist then; the restore never overwrites it.
 */}}
 {{- define "covey.initRestore" }}
-{{ $restores := false }}
+{{ $isMissing := and .State.seesCluster (not (or .Release.IsInstall .State.installed .State.installedFiles)) }}
 {{ $claims := list }}
-{{ if .Values.backup.restore }}
-{{ $claims = include "covey.claimSizes" . | fromYaml | keys }}
+{{ $failed := dict }}
+{{ if or .Values.backup.restore $isMissing }}{{ $claims = include "covey.claimSizes" . | fromYaml | keys }}{{ end }}
+{{ if and $isMissing (eq (len $claims) 1) }}
 {{ $first := lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-0" .State.name) }}
-{{ $onlyOwnClaim := and (eq (len $claims) 1) (dig "metadata" "annotations" "helm.sh/hook" "" $first) }}
-{{ $retries := and .State.seesCluster (not (or .State.installed .State.installedFiles)) (or (not $claims) $onlyOwnClaim) }}
-{{ $restores = or .Release.IsInstall $retries }}
+{{ $annotations := dig "metadata" "annotations" dict $first }}
+{{ if get $annotations "helm.sh/hook" }}{{ $failed = $annotations }}{{ end }}
 {{ end }}
-{{ $_ := set (set .State "restores" $restores) "claimsBeforeRestore" $claims }}
+{{ $restores := and .Values.backup.restore (or .Release.IsInstall (and $isMissing (or (not $claims) $failed))) }}
+{{ $_ := set (set (set .State "restores" (not (empty $restores))) "claimsBeforeRestore" $claims) "failedRestore" $failed }}
 {{- end }}
 
 {{/*

@@ -128,8 +128,12 @@ backup.restore: needs cluster access; use helm install, or restore manually as i
 backup.restore: requires persistence.enabled
 {{- else if and $backup.s3.encrypt (not (and $backup.s3.path $backup.s3.existingSecret)) }}
 backup.s3.encrypt: requires backup.s3.path, and backup.s3.existingSecret with the key RCLONE_CRYPT_PASSWORD
-{{- else if and $backup.promote $backup.drill (not .State.restores) }}
-backup.promote: cannot be combined with backup.drill; set backup.drill=false to promote the drill, or else backup.promote=false
+{{- else if and $backup.promote $backup.drill }}
+backup.promote: cannot be combined with backup.drill; set backup.promote=false for a drill, or set backup.drill=false to promote it
+{{- else if and .State.failedRestore (not $backup.restore) }}
+backup.restore: missing, but the restore of this release has failed; set it again, or delete the claim data-{{ .State.name }}-0 to start empty
+{{- else if and (get .State.failedRestore "covey/drill") (not $backup.drill) }}
+backup.drill: missing, but the failed restore was a drill; set it again, or delete the claim data-{{ .State.name }}-0 to restore production
 {{- else if and .State.restores .Release.IsInstall }}
 {{- range .State.claimsBeforeRestore }}
 backup.restore: the volume claim {{ . }} exists; delete the nodes' claims to replace their data, or unset backup.restore to keep it

@@ -31,6 +31,7 @@ spec:
 ---
 # The first node's volume. The default delete policy would delete an existing claim of this name.
 {{- $hook := dict "helm.sh/hook" $events "helm.sh/hook-weight" "-1" "helm.sh/hook-delete-policy" "hook-failed" }}
+{{- if .Values.backup.drill }}{{ $_ := set $hook "covey/drill" "true" }}{{ end }}
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

@@ -1,6 +1,7 @@
 package io.covey.helm;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -307,6 +308,32 @@ class BackupJobsTest {
         assertThat(Chart.renderFrom(chart, RESTORE).toString())
                 .as("a node's claim")
                 .doesNotContain(Chart.NAME + "-restore");
+    }
+
+    @Test
+    void anUpgradeAfterAFailedDrillStartsNeitherAnEmptyClusterNorProduction(@TempDir Path directory) throws Exception {
+        Path chart = copyThatRendersUpgrades(directory);
+        String drill = RESTORE.replace("latest", "latest, drill: true");
+        Map<String, Object> claim = Chart.renderWithHooks(drill).get("PersistentVolumeClaim", "data-demo-covey-0");
+        assertThat(claim.toString()).contains("covey/drill=true");
+        FakeCluster.install(
+                Manifests.parse(
+                        """
+                {apiVersion: v1, kind: PersistentVolumeClaim,
+                 metadata: {name: data-demo-covey-0, annotations: {helm.sh/hook: pre-install, covey/drill: "true"}}}"""));
+
+        assertThatThrownBy(() -> Chart.renderFrom(chart, "{}")).hasMessageContaining("backup.restore: missing");
+        assertThatThrownBy(() -> Chart.renderFrom(chart, RESTORE)).hasMessageContaining("backup.drill: missing");
+        assertThat(Chart.renderFrom(chart, drill).toString()).contains(Chart.NAME + "-restore");
+    }
+
+    @Test
+    void aRestoreThatWasStoppedBeforeItFormedStillWaitsForTheRestoredNode() {
+        Manifests stopped = Chart.render(RESTORE + "\nreplicaCount: 0");
+        stopped.statefulSet().put("status", Map.of("currentRevision", "a", "updateRevision", "a"));
+        FakeCluster.install(stopped);
+
+        assertThat(PodShell.startScript(Chart.render("{}"))).contains("waiting for the restored node");
     }
 
     @Test
