@@ -91,6 +91,54 @@ step_reload() {
   [ "$(pod_ids)" = "$before" ] || fail "a reloadable setting replaced a pod"
 }
 
+connects() { # prints how many connections the first three pods have accepted
+  local number
+  for number in 0 1 2; do
+    kubectl get --raw "/api/v1/namespaces/$namespace/pods/mqtt-covey-$number:8080/proxy/metrics"
+  done | awk '/^mqtt_connection_events_total[{].*event="connected"/ { sum += $NF } END { print sum + 0 }'
+}
+
+has_raised_format() { (($(metric 0 covey_format_version) > 13)); }
+has_secret_file() { [ "$(in_node cat /etc/covey/chart/secrets/hook)" = "$1" ]; }
+
+step_live() { # routine changes disconnect nobody
+  local pods accepted number
+  start_over
+  install --set formatVersion=13
+  start_load
+  pods=$(pod_ids)
+  accepted=$(connects)
+  cat >live.yaml <<'YAML'
+formatVersion: auto
+websocket: {enabled: true}
+files:
+  base64: {r.desc: CiUKB3IucHJvdG8iGgoHUmVhZGluZxIPCgdjZWxzaXVzGAEgASgF}
+secretFiles:
+  values: {hook: first}
+config:
+  log: {format: json}
+  schemas:
+    r: {type: protobuf, descriptor-file: /etc/covey/chart/files/r.desc}
+  sinks:
+    decoded: {type: republish, topic: live/decoded, retain: true, sql: "SELECT schema_decode('r', payload, 'Reading') AS r FROM \"live/raw\""}
+    hook: {type: http, url: "http://localhost:1/", topics: live/unused, authorization-file: /etc/covey/chart/secrets/hook}
+YAML
+  upgrade -f live.yaml
+  for number in 0 1 2; do
+    eventually 180 has_logged "$number" 'listener open'
+    eventually 180 has_logged "$number" '"message":"configuration updated'
+  done
+  eventually 60 has_raised_format
+  in_node covey publish live/raw $'\b*' >&2 # field 1 is 42
+  eventually 60 is_decoded
+  upgrade --set secretFiles.values.hook=second
+  eventually 180 has_secret_file second
+  [ "$(pod_ids)" = "$pods" ] || fail "a routine change replaced a pod"
+  [ "$(connects)" = "$accepted" ] || fail "a routine change made $(($(connects) - accepted)) clients reconnect"
+}
+
+is_decoded() { [[ "$(in_node covey retained live/decoded)" == *celsius*42* ]]; }
+
 step_resize() {
   upgrade --set replicaCount=5
   await_rollout
