@@ -2,7 +2,7 @@
 # Run it from the root of the repository, to which the paths below are relative:
 #
 #   export COMPOSE_FILE=docker-compose.yml:deploy/postgres/docker-compose.yml
-#   docker-compose up -d
+#   scripts/compose up
 
 x-broker: &broker
   environment:

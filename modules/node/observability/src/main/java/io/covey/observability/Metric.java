@@ -46,7 +46,7 @@ public enum Metric {
             "covey_certificate_expiry_seconds",
             "time until a TLS listener's first certificate expires; negative after expiry",
             "Below 14 days: renewal is failing or writes to other files. The label `cluster.event-bus` is the"
-                    + " inter-node certificate, which needs a rolling restart. `bridges.<name>` is a bridge's client"
+                    + " inter-node certificate. `bridges.<name>` is a bridge's client"
                     + " certificate, and `(management)` is the management port's.",
             "listener"),
     REVOCATION_LIST_EXPIRY(

@@ -230,7 +230,8 @@ public final class StorageCommands {
 
         @Option(
                 names = "--drill",
-                description = "restore a copy that always runs with node.drill, and so cannot affect the original")
+                description =
+                        "restore a copy that runs with node.drill until it is promoted, and so cannot affect the original")
         boolean drill;
 
         @Option(names = "--data", paramLabel = "DIR", required = true, description = "an empty or new directory")
