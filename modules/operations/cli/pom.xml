@@ -172,8 +172,8 @@
       </plugin>
       <plugin>
         <!--
-          RocksDB's jar has 92 MB of native libraries for 15 platforms. Keep four. Those for macOS get their own jar, which the image omits.
-          The jars are rebuilt only if they are missing from target/rocksdb.
+          RocksDB's jar has 92 MB of native libraries for 15 platforms. Keep four, in separate jars, so that an image has only its own.
+          The jars are rebuilt only if they are missing from target/rocksdb-jars.
         -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
@@ -186,9 +186,15 @@
             <phase>package</phase>
             <configuration>
               <target>
-                <property name="jars" location="${project.build.directory}/rocksdb" />
+                <property name="jars" location="${project.build.directory}/rocksdb-jars" />
                 <zip destfile="${jars}/rocksdbjni-${rocksdb.version}.jar" filesonly="true">
-                  <zipfileset src="${org.rocksdb:rocksdbjni:jar}" includes="META-INF/** org/** *-linux64.so *-linux-aarch64.so" />
+                  <zipfileset src="${org.rocksdb:rocksdbjni:jar}" includes="META-INF/** org/**" />
+                </zip>
+                <zip destfile="${jars}/rocksdbjni-${rocksdb.version}-linux-x86_64.jar" filesonly="true">
+                  <zipfileset src="${org.rocksdb:rocksdbjni:jar}" includes="*-linux64.so" />
+                </zip>
+                <zip destfile="${jars}/rocksdbjni-${rocksdb.version}-linux-aarch_64.jar" filesonly="true">
+                  <zipfileset src="${org.rocksdb:rocksdbjni:jar}" includes="*-linux-aarch64.so" />
                 </zip>
                 <zip destfile="${jars}/rocksdbjni-${rocksdb.version}-osx-all.jar" filesonly="true">
                   <zipfileset src="${org.rocksdb:rocksdbjni:jar}" includes="*-osx-*.jnilib" />
