@@ -4,7 +4,6 @@ import io.covey.config.UrlSecrets;
 import io.covey.dns.FailoverSocketFactory;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -14,19 +13,32 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.util.Map;
 import java.util.Properties;
 import java.util.logging.Logger;
+import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** Opens the pool's connections with the current password. HikariCP never sees the URL or a credential. */
 final class DriverSource implements DataSource {
+    private static final org.slf4j.Logger LOG = LoggerFactory.getLogger(JdbcPool.class);
+
+    /** The SQLSTATE class for invalid authorization, and the code with which PgBouncer rejects a password. */
+    private static final Pattern REJECTED_PASSWORD = Pattern.compile("28...|08P01");
+
     private final JdbcSettings settings;
     private final UrlSecrets secrets;
     private volatile @Nullable String failure;
     private volatile boolean connecting;
 
+    /** The last password that the database has accepted, or the first one. */
+    private volatile String acceptedPassword;
+
+    private volatile boolean usesPreviousPassword;
+
     DriverSource(JdbcSettings settings) {
         this.settings = settings;
         this.secrets = new UrlSecrets(settings.url());
+        this.acceptedPassword = settings.password().text();
     }
 
     /** Returns why the latest finished connection attempt failed, or null if it succeeded. */
@@ -56,7 +68,7 @@ final class DriverSource implements DataSource {
     }
 
     private Connection connect() throws SQLException {
-        Connection connection = connectToAnyAddress();
+        Connection connection = connectWithEitherPassword();
         if (settings.writes() && isPostgres() && !settings.url().contains("prepareThreshold=")) {
             try {
                 prepareUnlessPooled(connection);
@@ -68,10 +80,38 @@ final class DriverSource implements DataSource {
         return connection;
     }
 
-    private Connection connectToAnyAddress() throws SQLException {
+    /** A database user has only one password, so the file and the database cannot change at the same moment. */
+    private Connection connectWithEitherPassword() throws SQLException {
+        settings.password().refresh();
+        String current = settings.password().text();
+        try {
+            Connection connection = connectToAnyAddress(current);
+            acceptedPassword = current;
+            usesPreviousPassword = false;
+            return connection;
+        } catch (SQLException failed) {
+            if (current.equals(acceptedPassword)
+                    || !REJECTED_PASSWORD
+                            .matcher(String.valueOf(failed.getSQLState()))
+                            .matches()) {
+                throw failed;
+            }
+            Connection connection = connectToAnyAddress(acceptedPassword);
+            if (!usesPreviousPassword) {
+                usesPreviousPassword = true;
+                LOG.warn(
+                        "the database rejects the new password, using the previous one; user={}; change it in the"
+                                + " database before a restart or reload",
+                        settings.user());
+            }
+            return connection;
+        }
+    }
+
+    private Connection connectToAnyAddress(String password) throws SQLException {
         for (int attempts = 1; ; attempts++) {
             try {
-                return DriverManager.getConnection(settings.url(), properties());
+                return DriverManager.getConnection(settings.url(), properties(password));
             } catch (SQLException failed) {
                 if (attempts >= FailoverSocketFactory.addressesOf(failed)) {
                     throw failed;
@@ -129,15 +169,13 @@ final class DriverSource implements DataSource {
                 : new SQLException(line);
     }
 
-    private Properties properties() {
-        settings.password().refresh();
-        byte[] password = settings.password().bytes();
+    private Properties properties(String password) {
         Properties properties = new Properties();
         if (!settings.user().isEmpty()) {
             properties.setProperty("user", settings.user());
         }
-        if (password != null) {
-            properties.setProperty("password", new String(password, StandardCharsets.UTF_8));
+        if (!password.isEmpty()) {
+            properties.setProperty("password", password);
         }
         driverOptions().forEach(properties::setProperty);
         if (settings.writes() && isPostgres()) {

@@ -66,13 +66,19 @@ class JdbcPoolTest {
                 awaitUsable(pool);
                 String session = pool.call("SELECT session_id()", JdbcPoolTest::value);
 
-                statement.execute("ALTER USER covey SET PASSWORD 'second'");
                 Files.writeString(file, "second");
                 statement.execute("CALL abort_session(" + session + ")");
 
                 awaitUsable(pool);
+                String withPrevious = pool.call("SELECT session_id()", JdbcPoolTest::value);
+                assertThat(withPrevious).as("before the database has changed").isNotEqualTo(session);
+
+                statement.execute("ALTER USER covey SET PASSWORD 'second'");
+                statement.execute("CALL abort_session(" + withPrevious + ")");
+
+                awaitUsable(pool);
                 assertThat(pool.call("SELECT session_id()", JdbcPoolTest::value))
-                        .isNotEqualTo(session);
+                        .isNotEqualTo(withPrevious);
             }
         }
     }
