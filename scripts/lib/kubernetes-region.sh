@@ -66,6 +66,8 @@ lose_region() {
   while tick && { ((SECONDS < begun + 60)) || [ -n "$(cron_status active)" ]; }; do
     ((SECONDS < limit)) || fail "the backup did not finish"
   done
+  kubectl -n "$namespace" logs -l app.kubernetes.io/component=backup -c backup >&2
+  [ -n "$(cron_status lastSuccessfulTime)" ] || fail "the backup failed"
   start_over
 }
 
