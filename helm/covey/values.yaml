@@ -216,8 +216,7 @@ ingress:
   tls: []
 
 persistence:
-  # Whether nodes store their data on persistent volumes. Without them, sessions are lost if all replicas of a partition
-  # fail together.
+  # Whether nodes store their data on persistent volumes. Otherwise a partition is lost if all its replicas fail together.
   enabled: true
   # The storage class. Empty uses the cluster's default.
   storageClass: ""
@@ -233,8 +232,7 @@ persistence:
     # Retain or Delete the volume of a node that is removed by a scale-down.
     whenScaled: Retain
 
-# CPU and memory of a node. The heap is half of the memory limit. Avoid a CPU limit: a node that is throttled for
-# seconds loses its lease.
+# CPU and memory of a node; the heap is half the memory limit. Avoid a CPU limit: throttling can cost a node its lease.
 resources:
   requests: {cpu: 500m, memory: 2Gi}
   limits: {memory: 2Gi}
@@ -263,8 +261,7 @@ autoscaling:
   targetMemoryUtilizationPercentage: 0
   # The target number of clients per pod. 0 disables it. Needs the custom metric mqtt_connections (docs/guides/operate/kubernetes-scaling.md).
   targetConnections: 0
-  # The target number of received plus sent messages per second and pod. 0 disables it. Needs the custom metric
-  # mqtt_messages_per_second.
+  # The target of received plus sent messages per second and pod, or 0. Needs the custom metric mqtt_messages_per_second.
   targetMessagesPerSecond: 0
   # The scaling behavior. The default is one node at a time, since each step migrates data.
   behavior:
