@@ -124,7 +124,7 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
         AuthRequest client = new AuthRequest(connect, peer, tenancy.ofListener(peer.listener()));
         String ban = accounts.ban(client.clientId(), client.userName(), client.host());
         if (ban == null) {
-            ask(0, client, policy(client), answer);
+            checkFrom(0, client, policy(client), answer);
         } else {
             answer.accept(AuthenticationStep.refused(ReasonCode.BANNED, ban)); // before any costly verification
         }
@@ -149,17 +149,17 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
     }
 
     /** Keeps to one policy, because a reload in between could make it skip a method. */
-    private void ask(int next, AuthRequest client, Policy policy, Consumer<AuthenticationStep> answer) {
+    private void checkFrom(int next, AuthRequest client, Policy policy, Consumer<AuthenticationStep> respond) {
         List<AuthProvider> methods = policy.methods();
         if (next == methods.size()) {
-            admission.decide(AuthExchange.Reply.end(ofNobody(client, policy)), null, client, policy, answer);
+            admission.decide(AuthExchange.Reply.end(ofNobody(client, policy)), null, client, policy, respond);
             return;
         }
         methods.get(next).check(client, verdict -> {
             if (verdict instanceof AuthResult.Unknown) {
-                ask(next + 1, client, policy, answer);
+                checkFrom(next + 1, client, policy, respond);
             } else {
-                admission.decide(AuthExchange.Reply.end(verdict), methods.get(next), client, policy, answer);
+                admission.decide(AuthExchange.Reply.end(verdict), methods.get(next), client, policy, respond);
             }
         });
     }

@@ -18,15 +18,15 @@ class ServiceNoticeTest {
     @TempDir
     Path directory;
 
-    private Path told;
+    private Path notice;
     private Path program;
 
     @BeforeEach
     void aProgramThatWritesDownWhatItIsTold() throws Exception {
-        told = directory.resolve("told");
+        notice = directory.resolve("told");
         program = Files.writeString(
                 directory.resolve("program"),
-                "#!/bin/sh\necho \"$*\" >'" + told + ".new' && mv '" + told + ".new' '" + told + "'\n");
+                "#!/bin/sh\necho \"$*\" >'" + notice + ".new' && mv '" + notice + ".new' '" + notice + "'\n");
         assertThat(program.toFile().setExecutable(true)).isTrue();
     }
 
@@ -36,10 +36,10 @@ class ServiceNoticeTest {
         new SystemdNotifier(Map.of("NOTIFY_SOCKET", "/run/systemd/notify"), program.toString())
                 .extendStopTimeout(300, Duration.ofSeconds(30));
 
-        while (!Files.exists(told)) {
+        while (!Files.exists(notice)) {
             Thread.sleep(10);
         }
-        assertThat(Files.readString(told)).endsWith(" EXTEND_TIMEOUT_USEC=340000000\n");
+        assertThat(Files.readString(notice)).endsWith(" EXTEND_TIMEOUT_USEC=340000000\n");
     }
 
     @Test
@@ -50,10 +50,10 @@ class ServiceNoticeTest {
 
         systemd.extendStopTimeout(0, systemd.gracePeriod(defaults));
 
-        while (!Files.exists(told)) {
+        while (!Files.exists(notice)) {
             Thread.sleep(10);
         }
-        assertThat(Files.readString(told)).endsWith(" EXTEND_TIMEOUT_USEC=900000000\n");
+        assertThat(Files.readString(notice)).endsWith(" EXTEND_TIMEOUT_USEC=900000000\n");
         assertThat(systemd.gracePeriod(ConfigurationLoader.load(Map.of("node.stop-timeout", "30"), "the test")))
                 .hasSeconds(30);
         assertThat(new SystemdNotifier(Map.of()).gracePeriod(defaults)).hasSeconds(30);
@@ -63,6 +63,6 @@ class ServiceNoticeTest {
     void withoutAServiceManagerNothingIsStarted() {
         new SystemdNotifier(Map.of(), directory.resolve("missing").toString()).ready("serving clients");
 
-        assertThat(told).doesNotExist();
+        assertThat(notice).doesNotExist();
     }
 }

@@ -253,27 +253,27 @@ public final class HazelcastMembership implements MembershipListener, MigrationL
         }
         runLoggingFailure(migrations::resumeMigrations);
         runLoggingFailure(() -> GridMember.of(hazelcast).continueMigrations());
-        boolean asks = polls++ % LOOKS_PER_QUESTION == 0;
-        if (asks) {
+        boolean isQueryDue = polls++ % LOOKS_PER_QUESTION == 0;
+        if (isQueryDue) {
             runLoggingFailure(this::queryStorageFull);
         }
-        runLoggingFailure(() -> pollFormat(asks));
-        asked.removeIf(id -> asks || !newest.containsKey(id));
+        runLoggingFailure(() -> pollFormat(isQueryDue));
+        asked.removeIf(id -> isQueryDue || !newest.containsKey(id));
         poll();
         runLoggingFailure(this::pollZones);
-        if (asks || view == null || view.nodes().size() != size.nodes()) {
+        if (isQueryDue || view == null || view.nodes().size() != size.nodes()) {
             runLoggingFailure(this::querySize);
         }
     }
 
-    private void pollFormat(boolean asks) {
+    private void pollFormat(boolean isQueryDue) {
         ClusterFormat format = host.format();
         boolean mayRise = format.version() < FormatVersion.NEWEST;
         format.poll(hazelcast.getCluster().getMembers(), formed ? size.nodes() : 0);
-        if (formed && (asks || mayRise)) {
+        if (formed && (isQueryDue || mayRise)) {
             format.exchange(registry, thread);
         }
-        if (formed && asks) {
+        if (formed && isQueryDue) {
             format.exchangeLimits(hazelcast.getCluster().getMembers(), registry, thread);
         }
     }
