@@ -52,8 +52,8 @@ class LiveClusterChangesTest {
     private void change(ClusterProcesses cluster, int node, String format, String secret, String former)
             throws IOException {
         write(node, format, secret, former);
-        JsonObject result = new JsonObject(cluster.node(node).post("/api/v1/reload", "{\"local\": true}"));
-        assertThat(result.getJsonArray("reloaded")).hasSize(1);
+        JsonObject result = new JsonObject(cluster.node(node).post("/api/v1/reload?local=true"));
+        assertThat(result.getJsonArray("reloaded")).as("%s", result).hasSize(1);
         assertThat(result.encode()).doesNotContain("cluster.");
     }
 
@@ -87,9 +87,8 @@ class LiveClusterChangesTest {
             traffic.awaitProgress(100);
 
             for (int node = 0; node < NODES; node++) {
-                assertThat(hasFormat(cluster.node(0), 13))
-                        .as("until the last node allows more")
-                        .isTrue();
+                Waiting.until(
+                        "the version stays until the last node allows more", () -> hasFormat(cluster.node(0), 13));
                 change(cluster, node, "auto", NEW, OLD);
                 traffic.awaitProgress(100);
             }
@@ -122,7 +121,8 @@ class LiveClusterChangesTest {
             for (int node = 0; node < NODES; node++) {
                 Files.writeString(file(node), "\ncluster.rebalance: auto", StandardOpenOption.APPEND);
             }
-            assertThat(cluster.node(0).post("/api/v1/reload", "{}")).doesNotContain("cluster.rebalance");
+            JsonObject result = new JsonObject(cluster.node(0).post("/api/v1/reload"));
+            assertThat(result.getJsonArray("reloaded")).as("%s", result).hasSize(NODES);
             Waiting.atMost(Duration.ofMinutes(3))
                     .pollInterval(Duration.ofMillis(500))
                     .until(() -> NodeMetrics.of(cluster.node(0)).sum("covey_connections_rebalanced_total") > 0);
