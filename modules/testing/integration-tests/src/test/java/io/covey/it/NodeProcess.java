@@ -239,7 +239,7 @@ public final class NodeProcess {
     }
 
     /** SIGHUP. */
-    void hangUp() throws IOException, InterruptedException {
+    public void hangUp() throws IOException, InterruptedException {
         signal("HUP");
     }
 

@@ -49,12 +49,15 @@ class LiveClusterChangesTest {
                         .formatted(format, secret, former));
     }
 
+    /** Uses SIGHUP, because deriving the keys on a saturated machine takes longer than the harness waits for HTTP. */
     private void change(ClusterProcesses cluster, int node, String format, String secret, String former)
-            throws IOException {
+            throws IOException, InterruptedException {
+        NodeProcess process = cluster.node(node);
         write(node, format, secret, former);
-        JsonObject result = new JsonObject(cluster.node(node).post("/api/v1/reload?local=true"));
-        assertThat(result.getJsonArray("reloaded")).as("%s", result).hasSize(1);
-        assertThat(result.encode()).doesNotContain("cluster.");
+        process.hangUp();
+        Waiting.untilDone("the secret is reloaded", () -> assertThat(process.log())
+                .contains("cluster secret reloaded; acceptsFormerSecret=" + !former.isEmpty()));
+        assertThat(process.log()).doesNotContain("require a restart", "reload failed");
     }
 
     private static boolean hasFormat(NodeProcess node, int version) {
