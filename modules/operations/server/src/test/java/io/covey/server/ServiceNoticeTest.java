@@ -23,7 +23,7 @@ class ServiceNoticeTest {
 
     @BeforeEach
     void aProgramThatWritesDownWhatItIsTold() throws Exception {
-        notice = directory.resolve("told");
+        notice = directory.resolve("notice");
         program = Files.writeString(
                 directory.resolve("program"),
                 "#!/bin/sh\necho \"$*\" >'" + notice + ".new' && mv '" + notice + ".new' '" + notice + "'\n");
