@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.covey.auth.TestLogIn;
 import io.covey.config.ConfigurationException;
+import io.covey.config.ConfigurationLoader;
 import io.covey.protocol.ReasonCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -94,5 +97,24 @@ class SignatureLogInTest {
             assertThat(one.credential().revocation()).isNull();
             assertThat(two.credential().revocation()).contains("access key");
         }
+    }
+
+    @Test
+    void anotherFileKeepsTheClientsWhoseKeysItContains() throws Exception {
+        var kept = logIn.step(CLIENT, "LTAI1", OF_CLIENT);
+        var revoked = logIn.step("c", "LTAI2", SignatureAuthProvider.signature("c", "secret:with:colons"));
+        Path moved = Files.writeString(directory.resolve("moved"), "LTAI1:secretKey1\n");
+
+        logIn.logIn
+                .prepare(ConfigurationLoader.load(null, Map.of(), List.of("auth.signature-file=" + moved)))
+                .apply();
+
+        assertThat(kept.credential().revocation()).isNull();
+        assertThat(revoked.credential().revocation()).contains("access key");
+
+        Files.writeString(moved, "LTAI1:another secret\n");
+        logIn.logIn.refresh();
+
+        assertThat(kept.credential().revocation()).contains("access key");
     }
 }
