@@ -96,6 +96,27 @@ class KafkaErrorsTest {
     }
 
     @Test
+    void aFailingSourceReportsItsLag() throws Exception {
+        try (TestSink sink = sink()) {
+            assertThat(TestSink.deliver(sink.writer, numbered(1, 3))).isEmpty();
+        }
+        ERRORS_LEFT.set(Integer.MAX_VALUE);
+        Events events = new Events();
+        RecordLog.Reader reader = source(events);
+        try {
+            Programs.eventually(() -> assertThat(events.seen).anyMatch(problem -> problem.contains("no codec")));
+            events.lags = List.of();
+
+            Programs.eventually(() -> assertThat(events.lags)
+                    .extracting(RecordLog.PartitionLag::lag)
+                    .containsExactly(3L));
+            assertThat(events.seen).doesNotContain("record");
+        } finally {
+            reader.close().join();
+        }
+    }
+
+    @Test
     void aSourceWhoseThreadHasDiedIsStopped() throws Exception {
         ERRORS_LEFT.set(0);
         Events events = new Events() {
@@ -181,6 +202,7 @@ class KafkaErrorsTest {
     private static class Events implements RecordLog.Listener {
         final List<String> seen = new CopyOnWriteArrayList<>();
         volatile String stopped = "";
+        volatile List<RecordLog.PartitionLag> lags = List.of();
 
         @Override
         public PartitionFeed assigned(String topic, int partition, Checkpoint start) {
@@ -226,7 +248,9 @@ class KafkaErrorsTest {
         public void waiting(String reason) {}
 
         @Override
-        public void measured(List<RecordLog.PartitionLag> partitions) {}
+        public void measured(List<RecordLog.PartitionLag> partitions) {
+            lags = partitions;
+        }
 
         @Override
         public void lost(String topic, int partition, long offsets) {}
