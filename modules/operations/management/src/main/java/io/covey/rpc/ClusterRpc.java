@@ -101,6 +101,12 @@ public final class ClusterRpc implements RpcHandler {
         send(null, method, request, TIMEOUT_MILLIS, done);
     }
 
+    /** Sends a request to every node, for a handler that may take longer than {@link #TIMEOUT_MILLIS}. */
+    public <Q extends Record, R> void ask(
+            RpcMethod<Q, R> method, Q request, int timeoutMillis, Consumer<RpcResult<R>> done) {
+        send(null, method, request, timeoutMillis, done);
+    }
+
     /** Sends a request to the node with the given incarnation. */
     public <Q extends Record, R> void ask(long node, RpcMethod<Q, R> method, Q request, Consumer<RpcResult<R>> done) {
         send(node, method, request, TIMEOUT_MILLIS, done);

@@ -278,8 +278,16 @@ public final class ClusterCommands {
                 "Exit status 0: all nodes reloaded; 1: some did not; 2: none did."
             })
     public static final class ReloadCommand extends OperatorCommand {
+        /** The receiving node reloads first, and then waits up to 25 s for the others. */
+        private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
         @Option(names = "--local", description = "reload only the node that receives the request")
         boolean local;
+
+        @Override
+        protected Duration timeout() {
+            return TIMEOUT;
+        }
 
         @Override
         public Integer call() throws InterruptedException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.covey.cli.Main;
+import io.covey.cli.rest.ManagementClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -14,9 +15,12 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +61,18 @@ class OperatorOutputTest {
             System.setErr(originalErrors);
             node.stop(0);
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void aReloadMayTakeLongerThanAQuery() throws IOException {
+        ToIntFunction<URI> late = uri -> new CompletableFuture<Integer>()
+                .completeOnTimeout(200, ManagementClient.TIMEOUT.toSeconds() + 1, TimeUnit.SECONDS)
+                .join();
+        String body = "{'reloaded': [{'node': 'a', 'restartRequired': []}], 'failed': [],"
+                + " 'missing': {'nodes': [], 'partitions': 0}}";
+
+        assertThat(run("reload", late, body, 0)).contains("a: reloaded");
     }
 
     @ParameterizedTest

@@ -39,6 +39,10 @@ import org.slf4j.LoggerFactory;
 public final class SettingsRoutes implements Routes {
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.management.SettingsRoutes");
     private static final int NOT_FOUND = 404;
+
+    /** A reload may derive keys from the cluster secret or parse a million users, which takes seconds of CPU time. */
+    private static final int RELOAD_TIMEOUT_MILLIS = 25_000;
+
     private static final RpcMethod<Empty, NodeSettings> CONFIGURATION =
             new RpcMethod<>("configuration", Empty.class, NodeSettings.class);
     private static final RpcMethod<Change, NodeOutcome> CHANGE_SETTINGS =
@@ -106,8 +110,9 @@ public final class SettingsRoutes implements Routes {
             RpcMethod<Change, NodeOutcome> method,
             Map<String, String> changes,
             NodeOutcome own,
+            int timeoutMillis,
             Consumer<ChangeResult> done) {
-        clusterRpc.ask(method, new Change(origin, changes), answers -> {
+        clusterRpc.ask(method, new Change(origin, changes), timeoutMillis, answers -> {
             List<RpcResult.Response<NodeOutcome>> all = new ArrayList<>(answers.responses());
             List<String> silent = new ArrayList<>(answers.silent());
             if (!all.removeIf(response -> response.body().origin() != null)) {
@@ -185,6 +190,7 @@ public final class SettingsRoutes implements Routes {
                         CHANGE_SETTINGS,
                         changes,
                         NodeOutcome.APPLIED,
+                        ClusterRpc.TIMEOUT_MILLIS,
                         result -> result.send(
                                 reply,
                                 new SettingsChanged(
@@ -208,7 +214,7 @@ public final class SettingsRoutes implements Routes {
                 RpcResult<NodeOutcome> alone = new RpcResult<>(List.of(ownResponse(own)), List.of());
                 sendReloaded(reply, ChangeResult.of(alone, List.of()));
             } else {
-                applyOnOthers(RELOAD, Map.of(), own, result -> sendReloaded(reply, result));
+                applyOnOthers(RELOAD, Map.of(), own, RELOAD_TIMEOUT_MILLIS, result -> sendReloaded(reply, result));
             }
         });
     }

@@ -40,6 +40,9 @@ class SettingsRoutesTest {
         final List<String> applied = new CopyOnWriteArrayList<>();
         volatile boolean broken;
 
+        /** How long a request takes on this node, in simulated time. */
+        volatile int delayMillis;
+
         private void apply(String change) {
             if (broken) {
                 throw new ConfigurationException("read-only");
@@ -96,6 +99,10 @@ class SettingsRoutesTest {
             done.accept(new ScatterGatherResult(replies, List.of()));
             return;
         }
+        if (b.delayMillis > millisMax) {
+            done.accept(new ScatterGatherResult(replies, List.of(1L)));
+            return;
+        }
         for (ClusterRpc member : members) {
             member.answer(request, reply -> {
                 replies.put((long) members.indexOf(member), reply);
@@ -136,6 +143,14 @@ class SettingsRoutesTest {
         assertThat(missing(send(200, "PATCH", "/configuration", "{\"log.level\": \"warn\"}")))
                 .containsExactly("b", "c");
         assertThat(a.applied).containsExactly("change");
+    }
+
+    @Test
+    void aReloadWaitsForASlowNode() throws Exception {
+        b.delayMillis = 20_000;
+
+        assertThat(missing(send(200, "POST", "/reload", ""))).containsExactly("c");
+        assertThat(b.applied).containsExactly("reload");
     }
 
     @Test
