@@ -46,11 +46,12 @@ TEXT
 
 weed_shell() { in_outside timeout 60 /tmp/weed shell "-master=$OUTSIDE:9333" <<<"$1"; }
 
-total() { # METRIC: its sum over the three pods of $namespace
+total() { # METRIC [LABEL="VALUE"]: its sum over the three pods of $namespace
   local number
   for number in 0 1 2; do
     kubectl get --raw "/api/v1/namespaces/$namespace/pods/mqtt-covey-$number:8080/proxy/metrics"
-  done | awk -v name="$1" '$1 == name || index($1, name "{") == 1 { sum += $NF } END { printf "%d", sum }'
+  done | awk -v name="$1" -v label="${2:-$1}" \
+    '($1 == name || index($1, name "{") == 1) && index($0, label) { sum += $NF } END { printf "%d", sum }'
 }
 
 send_orders() { # NUMBER...: each passes the sink, Kafka and the source, and ends in the queue of pump-1

@@ -91,13 +91,7 @@ step_reload() {
   [ "$(pod_ids)" = "$before" ] || fail "a reloadable setting replaced a pod"
 }
 
-connects() { # prints how many connections the first three pods have accepted
-  local number
-  for number in 0 1 2; do
-    kubectl get --raw "/api/v1/namespaces/$namespace/pods/mqtt-covey-$number:8080/proxy/metrics"
-  done | awk '/^mqtt_connection_events_total[{].*event="connected"/ { sum += $NF } END { print sum + 0 }'
-}
-
+connects() { total mqtt_connection_events_total 'event="connected"'; }
 has_raised_format() { (($(metric 0 covey_format_version) > 13)); }
 has_secret_file() { [ "$(in_node cat /etc/covey/chart/secrets/hook)" = "$1" ]; }
 
