@@ -295,7 +295,7 @@ groups:
           severity: warning
         annotations:
           summary: "With one node missing, {{ or $labels.pod $labels.instance }} needs {{ $value | humanizePercentage }} of its memory limit"
-          description: "A failover takes the rest from a reserve of the heap, which leaves less for connections; covey status shows whether the reserve suffices. Add nodes or memory, or delete sessions."
+          description: "A failover takes the rest from the failover reserve, which leaves less for connections; covey status shows whether the reserve suffices. Add nodes or memory, or delete sessions."
 
   - name: covey-messages
     rules:

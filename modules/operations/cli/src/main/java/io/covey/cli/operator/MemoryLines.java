@@ -33,7 +33,7 @@ final class MemoryLines {
                 .map(kind -> kind.kind() + " " + mib(kind.bytes()))
                 .collect(Collectors.joining(", "));
         lines.add("Memory of " + node + ": " + mib(usage.bytes()) + " of " + mib(usage.bytesMax())
-                + " MiB including the reserve" + (kinds.isEmpty() ? "" : " (" + kinds + ")"));
+                + " MiB including the traffic reserve" + (kinds.isEmpty() ? "" : " (" + kinds + ")"));
         Long storedBytesMax = memory.memoryBytesMax();
         if (storedBytesMax != null && usage.kinds().stream().anyMatch(MemoryUsage.MemoryOfKind::rejected)) {
             lines.add("  mqtt.memory-limit allows " + mib(storedBytesMax) + " MiB of stored data.");
