@@ -1,11 +1,8 @@
 package io.covey.grid;
 
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import javax.crypto.Mac;
-import javax.crypto.SecretKeyFactory;
-import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
@@ -15,9 +12,6 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterSecret {
     /** The length of a MAC in bytes. */
     public static final int MAC_BYTES = 32;
-
-    /** The PBKDF2 iteration count, which slows down offline guessing by an attacker who has captured a MAC. */
-    private static final int ITERATIONS = 100_000;
 
     private static final String HMAC = "HmacSHA256";
 
@@ -33,20 +27,12 @@ public final class ClusterSecret {
     }
 
     /**
-     * Derives the key, which takes about 50 ms.
+     * Creates the secret from the key that was derived from its text.
      *
      * @param isRequired whether unauthenticated nodes are rejected; false while a rolling restart introduces the secret
      */
-    public static ClusterSecret of(String text, String clusterName, boolean isRequired) {
-        byte[] salt = ("covey cluster " + clusterName).getBytes(StandardCharsets.UTF_8);
-        try {
-            byte[] derived = SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
-                    .generateSecret(new PBEKeySpec(text.toCharArray(), salt, ITERATIONS, MAC_BYTES * Byte.SIZE))
-                    .getEncoded();
-            return new ClusterSecret(new SecretKeySpec(derived, HMAC), isRequired, null);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java platform has PBKDF2 and " + HMAC, e);
-        }
+    public static ClusterSecret of(byte[] key, boolean isRequired) {
+        return new ClusterSecret(new SecretKeySpec(key, HMAC), isRequired, null);
     }
 
     /**

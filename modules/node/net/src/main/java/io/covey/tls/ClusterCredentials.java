@@ -3,7 +3,6 @@ package io.covey.tls;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
@@ -19,8 +18,6 @@ import java.time.Instant;
 import java.util.Date;
 import java.util.HexFormat;
 import java.util.UUID;
-import javax.crypto.SecretKeyFactory;
-import javax.crypto.spec.PBEKeySpec;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -82,7 +79,7 @@ public final class ClusterCredentials {
     }
 
     /**
-     * Derives the credentials, which takes about half a second per secret.
+     * Derives the credentials, which takes about half a second per new secret.
      *
      * @param previousSecret the secret that a rotation replaces, or null
      */
@@ -96,11 +93,7 @@ public final class ClusterCredentials {
     }
 
     private static Subject deriveCa(String clusterName, String secret) throws GeneralSecurityException, IOException {
-        byte[] salt = ("covey cluster CA " + clusterName).getBytes(StandardCharsets.UTF_8);
-        int bits = Ed25519PrivateKeyParameters.KEY_SIZE * Byte.SIZE;
-        byte[] seed = SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
-                .generateSecret(new PBEKeySpec(secret.toCharArray(), salt, ITERATIONS, bits))
-                .getEncoded();
+        byte[] seed = DerivedKeys.of(secret, "covey cluster CA " + clusterName, ITERATIONS);
         PrivateKey key = KeyFactory.getInstance(ALGORITHM)
                 .generatePrivate(new EdECPrivateKeySpec(NamedParameterSpec.ED25519, seed));
         // The JDK cannot compute the public key of a given private key.

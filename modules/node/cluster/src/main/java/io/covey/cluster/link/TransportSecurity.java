@@ -4,6 +4,7 @@ import io.covey.cluster.ClusterSettings;
 import io.covey.grid.ClusterSecret;
 import io.covey.grid.MemberEncryption;
 import io.covey.tls.ClusterCredentials;
+import io.covey.tls.DerivedKeys;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.EventBusOptions;
@@ -19,6 +20,9 @@ import org.slf4j.LoggerFactory;
 /** Derives the keys and certificates with which both cluster ports authenticate and encrypt. */
 public final class TransportSecurity {
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.cluster.TransportSecurity");
+
+    /** The PBKDF2 iteration count, which slows down offline guessing by an attacker who has captured a MAC. */
+    private static final int ITERATIONS = 100_000;
 
     private final ClusterSettings settings;
     private final @Nullable ClusterSecret secret;
@@ -73,10 +77,15 @@ public final class TransportSecurity {
         if (known == null) {
             return null;
         }
-        ClusterSecret secret = ClusterSecret.of(known.text(), settings.clusterName(), known.isRequired());
+        ClusterSecret secret = deriveSecret(known.text(), settings.clusterName(), known.isRequired());
         return known.former() == null
                 ? secret
-                : secret.replacing(ClusterSecret.of(known.former(), settings.clusterName(), known.isRequired()));
+                : secret.replacing(deriveSecret(known.former(), settings.clusterName(), known.isRequired()));
+    }
+
+    /** Derives the key of a secret, which takes about 50 ms unless this node already uses that secret. */
+    public static ClusterSecret deriveSecret(String text, String clusterName, boolean isRequired) {
+        return ClusterSecret.of(DerivedKeys.of(text, "covey cluster " + clusterName, ITERATIONS), isRequired);
     }
 
     public @Nullable ClusterSecret secret() {

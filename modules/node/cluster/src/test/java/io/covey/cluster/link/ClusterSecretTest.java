@@ -32,7 +32,7 @@ class ClusterSecretTest {
     private static final byte[] FRAME = "frame".getBytes(StandardCharsets.UTF_8);
 
     private static ClusterSecret secret(String text, boolean isRequired) {
-        return ClusterSecret.of(text, NAME, isRequired);
+        return TransportSecurity.deriveSecret(text, NAME, isRequired);
     }
 
     private static int size(HazelcastInstance member) {

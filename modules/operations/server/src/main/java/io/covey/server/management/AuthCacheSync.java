@@ -2,7 +2,7 @@ package io.covey.server.management;
 
 import io.covey.auth.provider.VerifiedPasswordCache;
 import io.covey.cluster.ClusterSettings;
-import io.covey.grid.ClusterSecret;
+import io.covey.cluster.link.TransportSecurity;
 import io.covey.rpc.ClusterRpc;
 import io.covey.rpc.RpcMethod;
 import io.covey.rpc.RpcMethod.Empty;
@@ -63,7 +63,7 @@ public final class AuthCacheSync {
     }
 
     private static byte[] key(String secret, String clusterName) {
-        return ClusterSecret.of(secret, clusterName, true).mac(PURPOSE);
+        return TransportSecurity.deriveSecret(secret, clusterName, true).mac(PURPOSE);
     }
 
     void start(Vertx vertx) {
