@@ -314,12 +314,15 @@ public final class Connection {
             endLate(client, opened);
             return;
         }
+        boolean discardsWill = client.discardsWill(opened.sessionPresent());
         connected(
                 client,
                 new LiveSession(effects, publishes, settings, client, limited, gate, opened, nowMillis),
                 nowMillis);
         resume(client, opened, nowMillis);
-        if (client.isLost()) {
+        if (discardsWill && phase == ConnectionPhase.CONNECTED) {
+            end(ReasonCode.UNSPECIFIED_ERROR, false, -1);
+        } else if (client.isLost()) {
             lost(nowMillis);
         }
     }

@@ -210,6 +210,41 @@ class MovingClientTest {
                 .isTrue();
     }
 
+    @Test // [per-client ordering]
+    void theWillOfAnAbandonedConnectDoesNotFollowTheNextConnection() {
+        TestClient watcher = watcher();
+        holdBack(1, 0);
+        TestClient abandoned = one.client(0).connect("c", false, 60, will(0));
+        pass(500);
+        abandoned.breakConnection();
+        TestClient next = two.client().connect("c", false, 60, will(0));
+        next.publish("will", "online", QoS.AT_LEAST_ONCE);
+        next.disconnect();
+        pass(500);
+
+        letPass();
+
+        assertThat(watcher.payloads()).containsExactly("online");
+    }
+
+    @Test // [MQTT-3.1.3-9]
+    void anAbandonedConnectThatCancelsADelayedWillKeepsItsOwn() {
+        TestClient watcher = watcher();
+        two.client().connect("c", false, 60, will(5)).breakConnection();
+        pass(500);
+        holdBack(1, 0);
+        TestClient abandoned = one.client(0).connect("c", false, 60, will(5));
+        pass(500);
+        abandoned.breakConnection();
+
+        letPass();
+        pass(7_000);
+        cluster.tick();
+        pass(100);
+
+        assertThat(watcher.payloads()).containsExactly("gone");
+    }
+
     @Test
     void aConnectThatItsClientGivesUpWhileItWaitsDoesNotEndWhatItWaitedFor() {
         TestClient first = one.client().connect("c", true, 60);

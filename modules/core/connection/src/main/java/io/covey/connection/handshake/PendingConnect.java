@@ -11,6 +11,7 @@ import io.covey.connection.spi.PacketOutput;
 import io.covey.connection.spi.Permissions;
 import io.covey.connection.transport.ClientOutput;
 import io.covey.connection.transport.KeepAlive;
+import io.covey.protocol.Property;
 import io.covey.protocol.ProtocolViolation;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.ConnAck;
@@ -168,6 +169,18 @@ public final class PendingConnect {
     /** Returns whether the network connection was lost and no buffered packets remain. */
     public boolean isAbandoned() {
         return lost && backlog.isEmpty();
+    }
+
+    /**
+     * Returns whether to close the opened session without its will. An abandoned CONNECT was never accepted, and its
+     * will could follow the client's next connection [per-client ordering]. A delayed will is kept in a resumed session,
+     * where this CONNECT may have cancelled the will of the previous connection.
+     */
+    public boolean discardsWill(boolean sessionPresent) {
+        Connect.Will will = connect.will();
+        return will != null
+                && isAbandoned()
+                && !(sessionPresent && will.properties().number(Property.WILL_DELAY_INTERVAL, 0) > 0);
     }
 
     /** Records the sequence of a hint that arrived before the session was open. */
