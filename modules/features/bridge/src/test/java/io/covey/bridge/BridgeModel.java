@@ -46,6 +46,8 @@ public final class BridgeModel implements BridgeEvents, AutoCloseable {
     public Bridge bridge;
     public int copiedOut;
     public int retries;
+    public int reordered;
+    public int possiblyReordered;
 
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.covey.bridge");
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
@@ -160,6 +162,12 @@ public final class BridgeModel implements BridgeEvents, AutoCloseable {
     @Override
     public void retried() {
         retries++;
+    }
+
+    @Override
+    public void reordered(boolean out, boolean certain) {
+        reordered += certain ? 1 : 0;
+        possiblyReordered += certain ? 0 : 1;
     }
 
     @Override

@@ -273,6 +273,9 @@ class BridgeSimulationTest {
                         .map(each -> ModelRemote.text(each.payload()))
                         .toList());
             }
+            if (model.reordered + model.possiblyReordered == 0) {
+                assertInOrder(arrived);
+            }
             assertInOrder(model.device.received);
             // A remote broker that loses its session cannot recognise the messages that were in flight.
             assertThat(forgets ? List.<String>of() : arrived)
@@ -284,7 +287,7 @@ class BridgeSimulationTest {
             verifyRetained();
         }
 
-        /** The bridge cannot log an overtaking if the connection breaks before the acknowledgement arrives. */
+        /** An overtaking is only reported as possible if the connection breaks before the acknowledgement arrives. */
         private boolean overtookUnnoticed(Publish packet) {
             return behindRejection.contains(packet) && remote.responsesInFlight.containsValue(packet);
         }

@@ -69,6 +69,11 @@ class BridgeTest {
         public void retried() {}
 
         @Override
+        public void reordered(boolean out, boolean certain) {
+            events.add((out ? "out " : "in ") + (certain ? "reordered" : "possibly reordered"));
+        }
+
+        @Override
         public void deadLetters(int messages) {}
     };
 
@@ -309,6 +314,21 @@ class BridgeTest {
         loop.pass(2);
         assertThat(remote.isConnected()).isTrue();
         assertThat(cluster.connections).isEqualTo(2);
+    }
+
+    @Test
+    void incomingMessagesBehindARejectedOneOfTheirTopicAreCounted() {
+        start(IN);
+        remote.accepts(false, Properties.EMPTY);
+        remote.sends(publish("their/a", QoS.EXACTLY_ONCE, 4, Properties.EMPTY));
+        remote.sends(publish("their/a", QoS.AT_LEAST_ONCE, 5, Properties.EMPTY));
+        remote.sends(publish("their/a", QoS.AT_LEAST_ONCE, 6, Properties.EMPTY));
+        remote.sends(publish("their/b", QoS.AT_LEAST_ONCE, 7, Properties.EMPTY));
+        cluster.wire().send(new PubRec(4, ReasonCode.SUCCESS, Properties.EMPTY));
+        cluster.wire().send(new PubAck(5, ReasonCode.QUOTA_EXCEEDED, Properties.EMPTY));
+        loop.run();
+
+        assertThat(events).containsOnlyOnce("in possibly reordered");
     }
 
     @Test

@@ -31,6 +31,12 @@ public final class BridgeMetrics {
         retries.increment();
     }
 
+    /** Counts a message that has, or may have, overtaken an earlier one of its topic. */
+    public void reordered(boolean out, boolean certain) {
+        meters.counter(Metric.BRIDGE_REORDERED, bridge, out ? OUT : IN, certain ? "certain" : "possible")
+                .increment();
+    }
+
     /** Sets the size of the dead-letter queue. */
     public void deadLetters(int messages) {
         deadLetters = messages;

@@ -87,6 +87,15 @@ public enum Metric {
             "temporary rejections by the remote broker, after which the bridge retries",
             "Rising steadily: the remote broker is throttling or full. Set `bridges.<name>.message-rate`.",
             "bridge"),
+    BRIDGE_REORDERED(
+            Kind.COUNTER,
+            "covey_bridge_reordered_total",
+            "messages that overtook a rejected one of their topic: `certain`, or `possible` if responses are missing",
+            "If the order matters, set `bridges.<name>.receive-maximum` to 1. `possible` is an upper bound, and also"
+                    + " rises when a busy connection breaks.",
+            "bridge",
+            "direction",
+            "certainty"),
     BRIDGE_DEAD_LETTERS(
             Kind.GAUGE,
             "covey_bridge_dead_letters",

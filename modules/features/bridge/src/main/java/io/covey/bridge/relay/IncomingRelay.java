@@ -20,6 +20,7 @@ import io.covey.protocol.packet.Publish;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,7 @@ final class IncomingRelay {
 
     private final BridgeContext context;
     private final OverlapFilter overlaps;
+    private final ReorderReporter reorderings;
     private final LoopDetector loopDetector;
     private final RemoteLink link;
     private final LocalSession local;
@@ -58,6 +60,9 @@ final class IncomingRelay {
 
     /** The topics of messages that this cluster has not completed, by Packet Identifier. */
     private final Map<Integer, String> inFlight = new HashMap<>();
+
+    /** The identifiers in {@link #inFlight} for which this cluster has sent PUBREC. */
+    private final BitSet received = new BitSet();
 
     /** QoS 2 identifiers that this cluster received on earlier connections, and that still await PUBREL. */
     private final BitSet unreleased = new BitSet();
@@ -93,6 +98,7 @@ final class IncomingRelay {
             @Nullable EchoFilter echoFilter,
             Consumer<String> failed) {
         overlaps = state.overlaps();
+        reorderings = state.reorderings();
         ids = state.incomingIds();
         this.context = context;
         this.link = link;
@@ -299,6 +305,7 @@ final class IncomingRelay {
         }
         if (reason.isError() && !Rejections.isPermanent(reason)) {
             suspended = true;
+            reorderings.responsesMissing(false, topicsAwaitingResponse());
             held.clear();
             heldBytes = 0;
             updateBackPressure();
@@ -319,8 +326,17 @@ final class IncomingRelay {
         }
         if (qos == QoS.AT_LEAST_ONCE || reason.isError()) {
             completed(packetId);
+        } else {
+            received.set(packetId);
         }
         acknowledge(packetId, qos);
+    }
+
+    private List<String> topicsAwaitingResponse() {
+        return inFlight.entrySet().stream()
+                .filter(each -> !received.get(each.getKey()))
+                .map(Map.Entry::getValue)
+                .toList();
     }
 
     private static String describe(ReasonCode reason, Properties properties) {
@@ -330,6 +346,7 @@ final class IncomingRelay {
 
     private void completed(int packetId) {
         inFlight.remove(packetId);
+        received.clear(packetId);
         if (!held.isEmpty() && !publishing) {
             publishing = true;
             context.loop.atEndOfTurn(this::publishHeld);

@@ -32,6 +32,9 @@ final class OutgoingMessage {
     /** Whether the remote broker has accepted a later retained message of the same topic. */
     boolean superseded;
 
+    /** Whether the remote broker has rejected the message temporarily on this connection. */
+    boolean rejected;
+
     /** How often the remote broker has rejected the message with an unspecific error. */
     int unspecifiedErrors;
 

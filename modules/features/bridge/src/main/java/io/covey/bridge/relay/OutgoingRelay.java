@@ -18,6 +18,7 @@ import io.covey.protocol.packet.PubComp;
 import io.covey.protocol.packet.PubRec;
 import io.covey.protocol.packet.PubRel;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -47,6 +48,7 @@ final class OutgoingRelay implements RepairSender {
     private final DeadLetters deadLetters;
     private final PoisonMessageDetector suspects;
     private final RejectionTrial trial;
+    private final ReorderReporter reorderings;
     private final EventLoop loop;
     private final SendThrottle throttle;
     private final RemoteLink link;
@@ -80,6 +82,7 @@ final class OutgoingRelay implements RepairSender {
     private @Nullable Runnable afterRepairs;
     private int repairs;
     private long transfers;
+    private long newestAccepted = -1;
     private long heldBytes;
     private int newestPacketId;
     private int repairIds;
@@ -100,6 +103,7 @@ final class OutgoingRelay implements RepairSender {
         throttle = state.throttle();
         suspects = state.suspects();
         trial = state.trial();
+        reorderings = state.reorderings();
         deadLetters = state.deadLetters();
         this.context = context;
         this.link = link;
@@ -138,6 +142,9 @@ final class OutgoingRelay implements RepairSender {
         }
         if (delivery.retain()) {
             retained.queued(delivery.message());
+        }
+        if (dup && link.limits.isV5()) {
+            reorderings.resending(delivery.message().topic());
         }
         held.add(new OutgoingMessage(delivery, packetId, dup, transfers++, false));
         sendHeld();
@@ -400,6 +407,7 @@ final class OutgoingRelay implements RepairSender {
 
     private void accepted(OutgoingMessage transfer) {
         progressed = true;
+        newestAccepted = Math.max(newestAccepted, transfer.number);
         context.events.copied(true);
         if (throttle.isSerial()) {
             throttle.accepted(loop.monotonicMicros(), !held.isEmpty() || inFlight.size() > 1);
@@ -423,12 +431,32 @@ final class OutgoingRelay implements RepairSender {
             }
         }
         if (overtook) {
-            context.log.warn(
-                    "bridge message overtook one that the remote broker had rejected",
-                    1,
-                    () -> "topic=" + BridgeLog.printable(later.message().topic()) + "; set "
-                            + context.key("message-rate") + " below the remote broker's limit to keep the order");
+            reorderings.overtook(later.message().topic());
         }
+    }
+
+    /** Returns whether the remote broker has accepted a later message before its first response to this one. */
+    private boolean wasSkipped(OutgoingMessage transfer) {
+        return !transfer.rejected && transfer.number < newestAccepted;
+    }
+
+    /** Reports the reorderings that the lost responses of this connection could have shown. */
+    private void reportLostResponses() {
+        List<String> topics = new ArrayList<>();
+        for (OutgoingMessage transfer : inFlight.values()) {
+            String topic = transfer.message().topic();
+            if (transfer.received) {
+                continue;
+            }
+            if (wasSkipped(transfer)) {
+                reorderings.possible(true, topic);
+            } else if (link.limits.isV5()) { // an MQTT 3 broker rejects by closing, and then accepts nothing
+                topics.add(topic);
+            }
+        }
+        retries.stream().map(each -> each.message().topic()).distinct().forEach(topics::add);
+        reorderings.responsesMissing(true, topics);
+        reorderings.connectionEnded();
     }
 
     private void rejected(OutgoingMessage transfer, ReasonCode reason) {
@@ -445,6 +473,10 @@ final class OutgoingRelay implements RepairSender {
         if (reason == ReasonCode.PACKET_IDENTIFIER_IN_USE && transfer.copy().qos() == QoS.EXACTLY_ONCE) {
             releaseAtRemote(transfer); // left over from a session that this cluster has lost
         }
+        if (wasSkipped(transfer)) {
+            reorderings.possible(true, transfer.message().topic());
+        }
+        transfer.rejected = true;
         rejection = reason;
         transfer.dup = false; // the retry is a new message to the remote broker [MQTT-4.3.3-9]
         retries.add(transfer);
@@ -514,6 +546,7 @@ final class OutgoingRelay implements RepairSender {
      * @param poison whether the trial has shown the packet that was sent alone to be poison
      */
     void failed(Rejections.DisconnectCause blame, boolean poison) {
+        reportLostResponses();
         OutgoingMessage alone = isolated;
         if (alone != null && poison) {
             suspects.foundPoison(alone.message());

@@ -18,6 +18,7 @@ public record RelayState(
         OverlapFilter overlaps,
         IncomingPacketIds incomingIds,
         RejectionTrial trial,
+        ReorderReporter reorderings,
         DownloadBudget downloads,
         RetainedReadConnection.History readHistory) {
     public static RelayState of(BridgeContext context, Credentials credentials) {
@@ -31,6 +32,7 @@ public record RelayState(
                 new OverlapFilter(),
                 new IncomingPacketIds(),
                 new RejectionTrial(context.loop),
+                new ReorderReporter(context),
                 new DownloadBudget(settings),
                 new RetainedReadConnection.History());
     }

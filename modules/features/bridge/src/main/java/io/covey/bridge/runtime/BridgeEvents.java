@@ -36,6 +36,13 @@ public interface BridgeEvents {
     /** Reports that the remote broker rejected a message temporarily, and that the bridge will retry it. */
     void retried();
 
+    /**
+     * Reports a message that overtook an earlier one of its topic.
+     *
+     * @param certain false if the bridge lacks the responses that would prove or rule out the reordering
+     */
+    void reordered(boolean out, boolean certain);
+
     /** Reports the size of the dead-letter queue, or 0 when this node stops running the bridge. */
     void deadLetters(int messages);
 }

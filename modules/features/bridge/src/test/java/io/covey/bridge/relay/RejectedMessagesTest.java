@@ -28,6 +28,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A remote broker rejects, throttles, closes or stays silent. */
 class RejectedMessagesTest {
@@ -104,6 +106,63 @@ class RejectedMessagesTest {
         assertThat(remote.payloads()).endsWith("new", "old");
         assertThat(remote.retained).isEqualTo(Map.of("x/a", "new"));
         assertThat(model.log()).contains("WARN bridge message overtook");
+        assertThat(model.reordered).isEqualTo(1);
+        assertThat(model.possiblyReordered).isZero();
+    }
+
+    /** Sends "old" and "new" in one window. The remote broker reacts as given to "old" once, and accepts the rest. */
+    private void sendTwoAtFullSpeed(String secondTopic, Object firstReaction, boolean responsesLost) {
+        model.start("x/# out 2").publishNumbers("x/warm-up", 300, 1);
+        model.time.pass(10);
+        Set<String> once = new HashSet<>(Set.of("old", "new"));
+        remote.onPublish = packet -> {
+            String payload = ModelRemote.text(packet.payload());
+            boolean first = once.remove(payload);
+            if (first && responsesLost && payload.equals("new")) {
+                remote.silence();
+            }
+            return first && payload.equals("old") ? firstReaction : ReasonCode.SUCCESS;
+        };
+        model.device.publish("x/a", "old", 2, false);
+        model.device.publish(secondTopic, "new", 2, false);
+        model.time.pass(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOvertakingWhoseResponsesAreLostIsLoggedAndCounted(boolean nodeCrashes) {
+        sendTwoAtFullSpeed("x/a", ReasonCode.QUOTA_EXCEEDED, true);
+        if (nodeCrashes) {
+            model.crash();
+        } else {
+            remote.resetSilent();
+        }
+        model.time.pass(40);
+
+        assertThat(remote.payloads()).endsWith("new", "old");
+        assertThat(model.log()).contains("WARN bridge may have reordered an outgoing message; name=hub topic=x/a");
+        assertThat(model.possiblyReordered).isEqualTo(1);
+    }
+
+    @Test
+    void lostResponsesForDifferentTopicsAreNoReordering() {
+        sendTwoAtFullSpeed("x/b", ReasonCode.QUOTA_EXCEEDED, true);
+        remote.resetSilent();
+        model.time.pass(40);
+
+        assertThat(remote.payloads()).endsWith("new", "old");
+        assertThat(model.reordered + model.possiblyReordered).isZero();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"V3_1_1", "V5"})
+    void overtakingAnIgnoredMessageIsCounted(ProtocolVersion version) {
+        model.version = version;
+        sendTwoAtFullSpeed("x/a", ModelRemote.IGNORE, false);
+        model.time.pass(90);
+
+        assertThat(remote.payloads()).endsWith("new", "old");
+        assertThat(model.possiblyReordered).isEqualTo(1);
     }
 
     @Test

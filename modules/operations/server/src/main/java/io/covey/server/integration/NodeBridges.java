@@ -267,6 +267,11 @@ public final class NodeBridges {
             }
 
             @Override
+            public void reordered(boolean out, boolean certain) {
+                metrics.reordered(out, certain);
+            }
+
+            @Override
             public void deadLetters(int messages) {
                 metrics.deadLetters(messages);
             }
