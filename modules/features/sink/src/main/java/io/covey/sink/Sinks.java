@@ -124,6 +124,14 @@ public final class Sinks {
                         settings.selection.enabled(),
                         settings.delivery.paused());
             }
+            if (previous != null && previous.settings().selection.queues() != settings.selection.queues()) {
+                LOG.warn(
+                        "sink has a different number of queues, so new rows can overtake queued ones;"
+                                + " sink={} before={} now={}",
+                        name,
+                        previous.settings().selection.queues(),
+                        settings.selection.queues());
+            }
         });
         before.keySet().stream()
                 .filter(name -> !now.containsKey(name))
