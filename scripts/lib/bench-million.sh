@@ -30,6 +30,7 @@ mosquitto_devices=$((mosquitto_devices < devices ? mosquitto_devices : devices))
 [ -z "$plot" ] || [ -d "$(dirname "$plot")" ] || fail "--plot: there is no directory $(dirname "$plot")"
 mkdir -p "$kept" ${logs:+"$logs"}
 
+[ -z "$from" ] || million_options+=(--upgrade-to "${COVEY_DIST:-$root/modules/operations/cli/target/dist}")
 addresses=127.0.0.1:$base,127.0.0.1:$((base + 1)),127.0.0.1:$((base + 2))
 steps_command=(million --label covey --nodes "$addresses" --payload 256 --registered "$devices" --scripts "$root/scripts"
   --cluster-dir "$scratch/cluster" ${plot:+--plot "$plot"} "${million_options[@]}" "${driver_options[@]}")
@@ -119,6 +120,12 @@ if [[ "$brokers" == *covey* && -z "${COVEY_DIST:-}" ]]; then
   # Otherwise, editing a source file during the run would cause a build within a step.
   "$root/scripts/covey" build --if-needed
   export COVEY_DIST=$root/modules/operations/cli/target/dist
+fi
+if [ -n "$from" ]; then
+  # shellcheck source=scripts/lib/builds.sh
+  source "$root/scripts/lib/builds.sh"
+  earlier_jars=$(jars_of "$from")
+  COVEY_DIST=${earlier_jars%/lib}
 fi
 
 if [ -f "$kept/devices" ]; then

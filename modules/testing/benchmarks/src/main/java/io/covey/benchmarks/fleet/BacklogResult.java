@@ -40,6 +40,11 @@ final class BacklogResult {
         megabytes.add(Math.round(bytes / 1e6));
         highestLimitShare = Math.max(highestLimitShare, bytes / sum(metrics, "covey_buckets_limit_bytes"));
         queuedMessages += (long) sum(metrics, "mqtt_queue_messages");
+        return addRejections(metrics, rejectedBefore);
+    }
+
+    /** Like {@link #addNode}, but adds only the rejected publishes. */
+    long addRejections(String metrics, long rejectedBefore) {
         long rejected = (long) sum(metrics, "mqtt_publishes_refused_total");
         rejectedPublishes += rejected - rejectedBefore;
         return rejected;

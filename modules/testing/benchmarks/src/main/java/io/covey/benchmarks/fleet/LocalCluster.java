@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Operates the nodes of {@code scripts/cluster}, and reads their logs. Only requests wait for a node. */
 final class LocalCluster {
@@ -33,6 +34,7 @@ final class LocalCluster {
     private final int basePort;
     private final int timeoutSeconds;
     private int commands;
+    private @Nullable Path distribution;
 
     /** A running script, with the file that receives its output. */
     record Command(String text, Process process, Path output) {
@@ -54,6 +56,11 @@ final class LocalCluster {
         this.directory = directory.toAbsolutePath();
         this.basePort = basePort;
         this.timeoutSeconds = timeoutSeconds;
+    }
+
+    /** Selects the distribution for later commands, or with null the one that the environment selects. */
+    void useDistribution(@Nullable Path selected) {
+        distribution = selected;
     }
 
     /** Starts {@code scripts/cluster VERB NODE}. */
@@ -82,6 +89,10 @@ final class LocalCluster {
         builder.environment().put("COVEY_CLUSTER_DIR", directory.toString());
         builder.environment().put("COVEY_CLUSTER_BASE", Integer.toString(basePort));
         builder.environment().put("COVEY_CLUSTER_TIMEOUT", Integer.toString(timeoutSeconds));
+        if (distribution != null) {
+            builder.environment()
+                    .put("COVEY_DIST", distribution.toAbsolutePath().toString());
+        }
         try {
             return new Command(text, builder.start(), output);
         } catch (IOException failure) {

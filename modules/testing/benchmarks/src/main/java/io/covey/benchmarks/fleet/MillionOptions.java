@@ -76,6 +76,10 @@ public final class MillionOptions {
             description = "COVEY_CLUSTER_DIR of three stopped nodes (default: ${DEFAULT-VALUE})")
     Path clusterDirectory = Path.of(".cluster");
 
+    @Option(names = "--upgrade-to", paramLabel = "DIR", description = "the distribution that the step upgrade starts")
+    @Nullable
+    Path upgradeTo;
+
     public void check() {
         Options.requireRange("--registered", registered, 1, RegisteredFleet.DEVICES_MAX);
         Options.requireRange("--connected", connected, 1, 1_000_000);
@@ -88,6 +92,9 @@ public final class MillionOptions {
         Options.require(
                 !Step.parse(steps).contains(Step.PARTITION) || System.getenv("COVEY_CLUSTER_ISOLATION") != null,
                 "--steps: partition needs COVEY_CLUSTER_ISOLATION=1; see scripts/cluster --help");
+        Options.require(
+                !Step.parse(steps).contains(Step.UPGRADE) || upgradeTo != null,
+                "--steps: upgrade needs the earlier build; see --from in scripts/bench --help");
         connectedFleet().check();
     }
 

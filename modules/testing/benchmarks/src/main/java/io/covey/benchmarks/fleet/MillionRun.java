@@ -200,6 +200,10 @@ public final class MillionRun {
             case STALL -> interrupt(cluster.begin("pause", 1), () -> cluster.begin("resume", 1));
             case PARTITION -> interrupt(cluster.begin("isolate", 1), cluster::beginHeal);
             case ROLLING -> restartOneByOne();
+            case UPGRADE, ROLLBACK -> {
+                cluster.useDistribution(step == Step.UPGRADE ? options.upgradeTo : null);
+                restartOneByOne();
+            }
             case ADD -> start(List.of(ADDED_NODE));
             case DRAIN -> stop("drain", List.of(ADDED_NODE));
             case BACKUP -> complete(List.of(cluster.beginBackup(running.firstKey())));
@@ -242,6 +246,11 @@ public final class MillionRun {
             long before = rejectedPublishes.getOrDefault(node.getValue(), 0L);
             rejectedPublishes.put(node.getValue(), currentResult().addNode(cluster.metrics(node.getKey()), before));
         }
+    }
+
+    /** Counts the rejections of a node that is about to stop, because its next process starts at 0. */
+    private void countRejections(int node) throws IOException {
+        currentResult().addRejections(cluster.metrics(node), rejectedPublishes.getOrDefault(running.get(node), 0L));
     }
 
     private void deleteFleet() throws InterruptedException {
@@ -296,6 +305,7 @@ public final class MillionRun {
     private void restartOneByOne() throws InterruptedException {
         for (int node : List.copyOf(running.keySet())) {
             resetDeadline();
+            inBackground("the metrics", () -> countRejections(node));
             stop("stop", List.of(node));
             start(List.of(node));
             awaitReplicas(node);

@@ -18,6 +18,9 @@ enum Step {
     /** Not a default step, because it needs root. */
     PARTITION,
     ROLLING,
+    /** A rolling restart from an earlier build to this one. Not a default step, because it needs that build. */
+    UPGRADE,
+    ROLLBACK,
     ADD,
     DRAIN,
     BACKUP,
@@ -45,12 +48,15 @@ enum Step {
                 !steps.contains(DELETE) || steps.indexOf(DELETE) == steps.size() - 1, "--steps: delete must be last");
         boolean killed = false;
         boolean added = false;
+        boolean upgraded = false;
         for (Step step : steps) {
             Options.require(
                     !killed || step == REJOIN || step == STEADY || step == BACKUP,
                     "--steps: " + step.label() + " needs rejoin after kill");
             Options.require(killed || step != REJOIN, "--steps: rejoin needs kill before it");
             Options.require(added || step != DRAIN, "--steps: drain needs add before it");
+            Options.require(upgraded || step != ROLLBACK, "--steps: rollback needs upgrade before it");
+            upgraded = step == UPGRADE || (upgraded && step != ROLLBACK);
             killed = step == KILL || (killed && step != REJOIN);
             added = step == ADD || (added && step != DRAIN);
         }

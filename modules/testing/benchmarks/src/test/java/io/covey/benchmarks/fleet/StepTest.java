@@ -15,9 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 class StepTest {
     @Test
-    void theDefaultIsEveryStepThatNeedsNoRootAndStepsMayRepeat() {
+    void theDefaultIsEveryStepThatNeedsNoRootOrOtherBuildAndStepsMayRepeat() {
         assertThat(Step.parse(new MillionOptions().steps).stream().distinct())
-                .containsExactlyElementsOf(EnumSet.complementOf(EnumSet.of(Step.PARTITION)));
+                .containsExactlyElementsOf(
+                        EnumSet.complementOf(EnumSet.of(Step.PARTITION, Step.UPGRADE, Step.ROLLBACK)));
         assertThat(Step.parse("kill,backup,rejoin,kill,rejoin,add,restart,drain,rolling"))
                 .hasSize(9);
     }
@@ -45,8 +46,9 @@ class StepTest {
 
         assertThat(result.addNode(metrics, 5)).isEqualTo(7);
         result.addNode(metrics, 0);
+        result.addRejections(metrics, 6);
 
-        assertThat(BacklogResult.table(List.of(result))).containsPattern("kill +0 +9 +0 +- +- +25 % +.500, 500.");
+        assertThat(BacklogResult.table(List.of(result))).containsPattern("kill +0 +10 +0 +- +- +25 % +.500, 500.");
     }
 
     @Test
@@ -56,6 +58,8 @@ class StepTest {
         assertThatThrownBy(() -> Step.parse("rejoin")).hasMessageContaining("rejoin needs kill");
         assertThatThrownBy(() -> Step.parse("kill,rolling")).hasMessageContaining("rolling needs rejoin");
         assertThatThrownBy(() -> Step.parse("add,drain,drain")).hasMessageContaining("drain needs add");
+        assertThatThrownBy(() -> Step.parse("upgrade,rollback,rollback"))
+                .hasMessageContaining("rollback needs upgrade");
         assertThatThrownBy(() -> Step.parse("add,drain,add")).hasMessageContaining("add can run only once");
     }
 
