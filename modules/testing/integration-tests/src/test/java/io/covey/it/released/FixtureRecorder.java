@@ -51,6 +51,7 @@ final class FixtureRecorder {
             recorder.recordFeatures(NodeProcess.newData("features"));
             recorder.recordQueues(NodeProcess.newData("queues"));
             recorder.recordFleet(NodeProcess.newData("fleet"));
+            recorder.recordOutcomes(NodeProcess.newData("outcomes"));
             recorder.recordNames();
         } finally {
             recorder.nodes.kill();
@@ -198,6 +199,12 @@ final class FixtureRecorder {
     private void recordFleet(Path directory) throws IOException, InterruptedException {
         new FleetFixture(nodes, directory).store();
         killAndArchive(directory, FleetFixture.ARCHIVE);
+    }
+
+    private void recordOutcomes(Path directory) throws IOException, InterruptedException {
+        OutcomesFixture.restoreInto(nodes, directory);
+        new OutcomesFixture(nodes, directory).store();
+        killAndArchive(directory, OutcomesFixture.ARCHIVE);
     }
 
     private static ConnectBytes connect(String[] client) {

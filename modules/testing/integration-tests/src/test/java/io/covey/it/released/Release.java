@@ -34,7 +34,9 @@ public record Release(String version) {
             "queues.tar.xz",
             Set.of("dev-9183d44", "dev-bb93239", "0.1.0", "0.2.0"),
             "fleet.tar.xz",
-            Set.of("dev-9183d44", "dev-bb93239", "0.1.0", "0.2.0", "0.3.0"));
+            Set.of("dev-9183d44", "dev-bb93239", "0.1.0", "0.2.0", "0.3.0"),
+            "outcomes.tar.xz",
+            Set.of("dev-9183d44", "dev-bb93239", "0.1.0", "0.2.0", "0.3.0", "0.4.0"));
 
     public static List<Release> all() throws IOException {
         try (Stream<Path> entries = Files.list(FIXTURES)) {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Opens the features, queues and fleet fixtures of every release. {@link FixtureRecorder} shows what they hold. */
+/** Opens the features, queues, fleet and outcomes fixtures of every release. {@link FixtureRecorder} shows what they hold. */
 @Timeout(120)
 @BesideOthers
 @Tag("sampled")
@@ -50,6 +50,10 @@ class ReleasedFeaturesTest {
 
     static List<Release> withFleet() throws IOException {
         return Release.sampleWith(FleetFixture.ARCHIVE);
+    }
+
+    static List<Release> withOutcomes() throws IOException {
+        return Release.sampleWith(OutcomesFixture.ARCHIVE);
     }
 
     @AfterEach
@@ -105,6 +109,12 @@ class ReleasedFeaturesTest {
     @MethodSource("withFleet")
     void broadcastsReceiptsDeferredMessagesAndSpreadUsersAreIntact(Release release) throws Exception {
         new FleetFixture(nodes, release.unpack(FleetFixture.ARCHIVE, directory)).check();
+    }
+
+    @ParameterizedTest
+    @MethodSource("withOutcomes")
+    void outcomesDeadLettersAndLineageAreIntact(Release release) throws Exception {
+        new OutcomesFixture(nodes, release.unpack(OutcomesFixture.ARCHIVE, directory)).check();
     }
 
     /** Receives the 200 stored messages and the new one. */
