@@ -114,11 +114,10 @@ public final class SharedMessageTransfer {
                 : durable.queue().add(entry, session.window());
         durable.queue().traceQueued(message, sequence != 0);
         ShardAddress owner = session.owner();
+        sessions.reschedule(session); // a dispatched message has a deadline too, if it may end as unconfirmed
         if (sequence == 0 || owner == null) {
-            sessions.reschedule(session);
             return List.of();
         }
-        sessions.connections().changed(session);
         List<Result.Recipient> deliveries = new ArrayList<>(1);
         deliveries.add(new Result.Recipient(
                 owner, session.clientId(), session.epoch(), sequence, qos, retain, entry.subscriptionIds()));

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.bucket.TestBucket;
 import io.covey.bucket.command.Command;
+import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.DelayedCommand;
 import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.DelayedMessage;
 import io.covey.bucket.model.QueueEntry;
@@ -210,6 +212,26 @@ class OutcomesTest {
         assertThat(bucket.owner.statistics().bytes()).isLessThan(400_000);
         drain();
         assertThat(outcomes.values()).hasSize(10_000).containsOnly("expired");
+    }
+
+    /** Unless the transfer schedules the expiry, only a replica that is read from a snapshot reports the outcome. */
+    @Test
+    void aGroupsMessageThatAMemberHasEndsAsUnconfirmedAfterItsExpiry() {
+        String group = "$share/g/jobs";
+        long epoch = bucket.connect("d0").epoch();
+        bucket.subscribe("d0", epoch, group, QoS.EXACTLY_ONCE);
+        bucket.outbox.clear();
+        Properties id =
+                Properties.builder().addUserProperty(Message.ID_PROPERTY, "m").build();
+        Message job = bucket.message("jobs", "m", QoS.EXACTLY_ONCE, false, bucket.nowMillis + 10_000)
+                .trackedFrom(new Sender("backend", "m"))
+                .withTopic("jobs", id)
+                .withTracking(true);
+        bucket.answer(new SharedCommand.TransferToSession(group, "d0", epoch, job, DeduplicationId.ofOutbox(1, 1, 1)));
+
+        awaitExpiry();
+
+        assertThat(unconfirmed).containsExactly("d0 m");
     }
 
     @Test
