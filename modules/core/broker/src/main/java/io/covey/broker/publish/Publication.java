@@ -22,8 +22,8 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
     public final MessageSource source;
     public final PublicationOwner owner;
     public final Message message;
-    /** The publisher's client id, for No Local. */
-    public final String publisher;
+    /** The publisher's client id, for No Local and to choose queues. Only {@link #number} changes it. */
+    public String publisher;
     /** The owner's id for this publication, such as the connection's token or the number of the outbox entry. */
     public final long token;
     /** The Packet Identifier if the publisher's bucket numbers this publish, otherwise 0. */
@@ -153,8 +153,13 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
         return suspend();
     }
 
-    /** Sets the number by which receivers detect a duplicate, and whether an earlier attempt had it. */
-    public void number(DeduplicationId id, boolean repeated) {
+    /**
+     * Sets the number by which receivers detect a duplicate, and whether an earlier attempt had it.
+     *
+     * @param firstPublisher the same for all attempts, because only the queues that it selects can detect the duplicate
+     */
+    public void number(DeduplicationId id, boolean repeated, String firstPublisher) {
+        publisher = firstPublisher;
         origin = id;
         resent = repeated;
     }

@@ -23,6 +23,11 @@ public interface PublicationOwner {
         return writes.partitionOf(topic);
     }
 
+    /** Returns the client id under which this owner stores its delayed messages. The first proposal decides. */
+    default String delayedPublisher(String proposal) {
+        return proposal;
+    }
+
     /** Continues after the topic's bucket has stored the retained message, or rejected it for this reason. */
     void retained(Publication publication, @Nullable QuotaReason rejection);
 

@@ -96,6 +96,9 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
     /** Null unless the client is resending messages. */
     private @Nullable ResentUpdates resends;
 
+    /** Null until the first delayed message. Only a REST request has one other than its client id. */
+    private @Nullable String delayedPublisher;
+
     /** Whether the connection has closed while its tenant's rate delayed a publish. */
     private boolean closedOverRate;
 
@@ -428,20 +431,28 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
         }
     }
 
-    /** Stores a delayed message in the client's own bucket, whose confirmation completes the publish. */
+    @Override
+    public String delayedPublisher(String proposal) {
+        delayedPublisher = delayedPublisher == null ? proposal : delayedPublisher;
+        return delayedPublisher;
+    }
+
+    /** Stores a delayed message in the bucket of its publisher, whose confirmation completes the publish. */
     private void storeDelayed(Publication publication) {
         if (!publication.isAccepted()) {
             return;
         }
         DeduplicationId origin = publication.origin;
+        String publisher = origin == null ? delayedPublisher(session.clientId()) : publication.publisher;
+        int partition = shard.lanes.partitionOfClient(publisher);
         if (origin != null) {
-            watermarks().sent(origin.number(), session.partition());
+            watermarks().sent(origin.number(), partition);
         }
         ClientName client = session.name();
         SessionSettings settings = shard.limits.sessionSettings();
         Command store = new DelayedCommand.Store(
                 new DelayedMessage(
-                        session.clientId(),
+                        publisher,
                         shard.status.encodeSender(client.identity(), settings),
                         client.remoteAddress(),
                         publication.message),
@@ -449,7 +460,7 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
                 settings.extensions().delayed().partitionMessagesMax(),
                 origin);
         publication.addDestination(); // the subscribers are not known yet, so 0x10 would be a guess
-        Lane lane = session.lane();
+        Lane lane = shard.lanes.lane(partition);
         lane.submit(
                 store,
                 true,

@@ -56,21 +56,33 @@ final class IdempotentPublish implements StageHook {
         IdempotentPublish hook = new IdempotentPublish(loop, lanes, whenReceived, publication, id);
         publication.attach(hook);
         Runnable resume = publication.suspend(PublishWait.MESSAGE_ID);
-        lanes.lane(hook.partition).submit(hook.claim(false), true, result -> {
+        lanes.lane(hook.partition).submit(hook.claim(), true, result -> {
             hook.claimed(result);
             resume.run();
         });
     }
 
-    private EventCommand claim(boolean complete) {
-        return new EventCommand.ClaimMessageId(key, content, complete);
+    private EventCommand claim() {
+        return new EventCommand.ClaimMessageId(
+                key, content, false, publication.isDelayed() ? proposePublisher() : publication.publisher);
+    }
+
+    /**
+     * Replaces the random last level of the request's client id. A retried batch of delayed messages then has the same
+     * publisher, and keeps its order even if the first attempt has claimed only some of its ids [message ordering].
+     */
+    private String proposePublisher() {
+        String clientId = publication.publisher;
+        return publication.owner.delayedPublisher(clientId.substring(0, clientId.lastIndexOf('/') + 1) + key);
     }
 
     private void claimed(Result result) {
-        if (result instanceof Result.Qos2Received number) {
+        if (result instanceof Result.MessageIdClaimed number) {
             needsCompletion = true;
             publication.number(
-                    DeduplicationId.ofMessageId(partition, number.number(), number.floor()), number.repeated());
+                    DeduplicationId.ofMessageId(partition, number.number(), number.floor()),
+                    number.repeated(),
+                    number.publisher());
         } else if (result instanceof Result.Done) {
             publication.dropAsDuplicate();
         } else if (result instanceof Result.QuotaExceeded full) {
@@ -100,6 +112,7 @@ final class IdempotentPublish implements StageHook {
     }
 
     private void complete() {
-        lanes.lane(partition).submit(claim(true), true, result -> publication.confirmed(null));
+        EventCommand completion = new EventCommand.ClaimMessageId(key, content, true);
+        lanes.lane(partition).submit(completion, true, result -> publication.confirmed(null));
     }
 }

@@ -3,13 +3,16 @@ package io.covey.broker.receipt;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.broker.TestBuckets.Fault;
 import io.covey.broker.TestClient;
 import io.covey.broker.TestCluster;
 import io.covey.broker.publish.SinkInput;
 import io.covey.broker.sink.SinkPort;
 import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.NodeSettings;
+import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
+import io.covey.bucket.command.DelayedCommand;
 import io.covey.bucket.deduplication.MessageIds;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.settings.DelayedSettings;
@@ -33,6 +36,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A retry keeps its message id, and a REST publish with an id reaches each receiver once [exactly once]. */
 @NullMarked
 class MessageIdsTest {
+    private static final List<String> BATCH = List.of("a", "b", "c", "d", "e", "f");
+
     private final TestCluster cluster = new TestCluster()
             .with(NodeSettings.SINGLE.with(SessionSettings.DEFAULT.with(
                     new SessionSettings.Extensions(false, false, DelayedSettings.DEFAULT, List.of("cmd"), List.of()))));
@@ -69,6 +74,97 @@ class MessageIdsTest {
         assertThat(persistent.payloads()).containsExactly("stop");
         assertThat(live.payloads()).containsExactly("stop");
         assertThat(cluster.buckets.replicasAreEqual()).isTrue();
+    }
+
+    /** The client id selects the queue of a sink and the part of a spread group, and only that one has the id. */
+    @Test
+    void aRetryHasTheClientIdOfTheFirstAttempt() {
+        TestClient request = connect(first);
+        cluster.buckets.script = submission -> submission.has(Command.Append.class) ? Fault.ANSWER_HELD : Fault.NONE;
+        request.packet(packet("other", "1", "stop"));
+        cluster.time.pass(50);
+        connect(second).packet(packet("other", "1", "stop"));
+        cluster.time.pass(50);
+
+        assertThat(cluster.buckets.commands(Command.Append.class))
+                .hasSizeGreaterThan(1)
+                .extracting(Command.Append::publisher)
+                .containsOnly("request0");
+    }
+
+    @ParameterizedTest
+    @MethodSource("crashMillis")
+    void aDelayedBatchThatIsRetriedAfterACrashIsStoredOnceAndInOrder(int millis) {
+        crashDuringDelayedBatch(millis);
+
+        publishDelayed(second, BATCH);
+        passTheDelay();
+
+        assertThat(persistent.payloads()).isEqualTo(BATCH);
+        assertThat(live.payloads()).isEqualTo(BATCH);
+    }
+
+    @ParameterizedTest
+    @MethodSource("crashMillis")
+    void delayedMessagesThatAreRetriedOutsideTheirBatchAreStoredOnce(int millis) {
+        crashDuringDelayedBatch(millis);
+
+        BATCH.forEach(id -> publishDelayed(second, List.of(id)));
+        passTheDelay();
+
+        assertThat(persistent.payloads()).containsExactlyInAnyOrderElementsOf(BATCH);
+        assertThat(live.payloads()).containsExactlyInAnyOrderElementsOf(BATCH);
+        assertThat(cluster.buckets.replicasAreEqual()).isTrue();
+    }
+
+    @Test
+    void theDelayedMessagesOfABatchShareOnePublisherWithOrWithoutIds() {
+        TestClient request = connect(first);
+        for (int i = 1; i <= 4; i++) {
+            if (i % 2 == 0) {
+                request.publish("$delayed/2/other", "plain", QoS.AT_LEAST_ONCE);
+            } else {
+                request.packet(packet("$delayed/2/other", "id" + i, "numbered", 100 + i));
+            }
+        }
+        cluster.time.pass(100);
+
+        assertThat(cluster.buckets.commands(DelayedCommand.Store.class).stream()
+                        .map(store -> store.delayed().clientId())
+                        .distinct())
+                .hasSize(1);
+        passTheDelay();
+        assertThat(persistent.payloads()).containsExactly("numbered", "plain", "numbered", "plain");
+    }
+
+    private void crashDuringDelayedBatch(int millis) {
+        TestClient request = connect(first);
+        cluster.buckets.latencyMicros = 1_000;
+        cluster.linkMicros = 1_000;
+        sendDelayed(request, BATCH);
+        cluster.time.pass(millis);
+        cluster.kill(first);
+        cluster.time.pass(100);
+    }
+
+    private static void sendDelayed(TestClient request, List<String> ids) {
+        ids.forEach(id -> request.packet(packet("$delayed/2/other", id, id, 1 + ids.indexOf(id))));
+    }
+
+    private void publishDelayed(TestCluster.TestNode node, List<String> ids) {
+        TestClient request = connect(node);
+        sendDelayed(request, ids);
+        cluster.time.pass(100);
+        assertThat(request.all(PubAck.class)).hasSameSizeAs(ids).noneMatch(ack -> ack.reason()
+                .isError());
+    }
+
+    private void passTheDelay() {
+        for (int i = 0; i < 5; i++) {
+            cluster.time.pass(1_000);
+            cluster.tick();
+        }
+        cluster.time.pass(100);
     }
 
     @Test
@@ -170,9 +266,13 @@ class MessageIdsTest {
     }
 
     private static Publish packet(String topic, String id, String payload) {
+        return packet(topic, id, payload, 1);
+    }
+
+    private static Publish packet(String topic, String id, String payload, int packetId) {
         Properties properties =
                 Properties.builder().addUserProperty(Message.ID_PROPERTY, id).build();
-        return new Publish(false, QoS.AT_LEAST_ONCE, false, topic, 1, properties, payload.getBytes(UTF_8));
+        return new Publish(false, QoS.AT_LEAST_ONCE, false, topic, packetId, properties, payload.getBytes(UTF_8));
     }
 
     private ReasonCode publish(TestCluster.TestNode node, String topic, String id, String payload) {

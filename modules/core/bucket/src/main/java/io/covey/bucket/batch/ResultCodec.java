@@ -60,6 +60,7 @@ public final class ResultCodec {
             case APPENDED -> writeAppended(out, (Result.Appended) result);
             case DISPATCHED -> writeDispatched(out, (Result.Dispatched) result);
             case QOS2_RECEIVED -> writeQos2Received(out, (Result.Qos2Received) result);
+            case MESSAGE_ID_CLAIMED -> writeMessageId(out, (Result.MessageIdClaimed) result);
             case QOS2_RELEASED -> writeQos2Released(out, (Result.Qos2Released) result);
             case RETAINED_STORED -> writeRetainedStored(out, (Result.RetainedStored) result);
             case RETAINED_PAGE -> writePage(out, (Result.RetainedPage) result);
@@ -129,6 +130,7 @@ public final class ResultCodec {
             case APPENDED -> readAppended(in);
             case DISPATCHED -> readDispatched(in);
             case QOS2_RECEIVED -> new Result.Qos2Received(in.varLong(), in.varLong(), in.bool());
+            case MESSAGE_ID_CLAIMED -> new Result.MessageIdClaimed(in.varLong(), in.varLong(), in.bool(), in.string());
             case QOS2_RELEASED -> new Result.Qos2Released(in.bool(), in.varLong(), in.varLong());
             case RETAINED_STORED ->
                 new Result.RetainedStored(
@@ -261,6 +263,13 @@ public final class ResultCodec {
 
     private static ByteWriter writeQos2Received(ByteWriter out, Result.Qos2Received numbered) {
         return out.varLong(numbered.number()).varLong(numbered.floor()).bool(numbered.repeated());
+    }
+
+    private static ByteWriter writeMessageId(ByteWriter out, Result.MessageIdClaimed claimed) {
+        return out.varLong(claimed.number())
+                .varLong(claimed.floor())
+                .bool(claimed.repeated())
+                .string(claimed.publisher());
     }
 
     private static ByteWriter writeQos2Released(ByteWriter out, Result.Qos2Released released) {

@@ -126,15 +126,24 @@ public sealed interface EventCommand extends Command.EventBase {
     }
 
     /**
-     * Numbers a REST publish, and gives its retries the same number [exactly once]. Returns {@link Result.Qos2Received},
-     * {@link Result.Done} if an attempt is complete, {@link Result.Fenced} if the id belongs to a message with other
-     * content, or {@link Result.QuotaExceeded}.
+     * Numbers a REST publish, and gives its retries the same number [exactly once]. Returns
+     * {@link Result.MessageIdClaimed}, {@link Result.Done} if an attempt is complete, {@link Result.Fenced} if the id
+     * belongs to a message with other content, or {@link Result.QuotaExceeded}.
      *
      * @param key a hash of the topic and the message id
      * @param content a hash of the message
      * @param complete whether this reports that all receivers have the message
+     * @param publisher the client id for all attempts if this is the first one; empty for a completion
      */
-    record ClaimMessageId(UUID key, long content, boolean complete) implements EventCommand {
+    record ClaimMessageId(UUID key, long content, boolean complete, String publisher) implements EventCommand {
+        private static final int COMPLETE = 1;
+        private static final int WITH_PUBLISHER = 2;
+
+        /** Creates a command without a publisher. */
+        public ClaimMessageId(UUID key, long content, boolean complete) {
+            this(key, content, complete, "");
+        }
+
         @Override
         public CommandType type() {
             return CommandType.CLAIM_MESSAGE_ID;
@@ -150,11 +159,18 @@ public sealed interface EventCommand extends Command.EventBase {
             out.i64(key.getMostSignificantBits())
                     .i64(key.getLeastSignificantBits())
                     .i64(content)
-                    .bool(complete);
+                    .u8((complete ? COMPLETE : 0) | (publisher.isEmpty() ? 0 : WITH_PUBLISHER));
+            if (!publisher.isEmpty()) {
+                out.string(publisher);
+            }
         }
 
         static ClaimMessageId read(ByteReader in) {
-            return new ClaimMessageId(new UUID(in.i64(), in.i64()), in.i64(), in.bool());
+            UUID key = new UUID(in.i64(), in.i64());
+            long content = in.i64();
+            int flags = in.u8();
+            String publisher = (flags & WITH_PUBLISHER) == 0 ? "" : in.string();
+            return new ClaimMessageId(key, content, (flags & COMPLETE) != 0, publisher);
         }
     }
 

@@ -361,6 +361,18 @@ public sealed interface Result {
     }
 
     /**
+     * The result of {@link EventCommand.ClaimMessageId}. The numbers are like those of {@link Qos2Received}.
+     *
+     * @param publisher the client id that the first attempt has named
+     */
+    record MessageIdClaimed(long number, long floor, boolean repeated, String publisher) implements Result {
+        @Override
+        public ResultType type() {
+            return ResultType.MESSAGE_ID_CLAIMED;
+        }
+    }
+
+    /**
      * The result of {@link Command.ReleaseQos2}: whether the Packet Identifier was known, and the lowest number that still
      * awaits PUBREL.
      */

@@ -39,7 +39,15 @@ public final class MessageIds {
     /** Numbers follow the time, so that they grow across periods without ids. */
     private static final int NUMBERS_PER_MILLISECOND = 128;
 
-    private record Claim(long number, long content, long usedAtMillis) {}
+    /** Set in a snapshot's number if the claim ends with its publisher. */
+    private static final long WITH_PUBLISHER = 1L << 62;
+
+    /** @param publisher the client id that the first attempt has named; empty once the claim is complete */
+    private record Claim(long number, long content, long usedAtMillis, String publisher) {
+        long bytes() {
+            return ID_BYTES + 2L * publisher.length();
+        }
+    }
 
     private final MemoryAccount memoryAccount;
     // Least recently used first.
@@ -83,10 +91,11 @@ public final class MessageIds {
         }
         long number = known == null ? lastNumber : known.number;
         boolean isComplete = done != null || claim.complete();
-        put(key, new Claim(number, claim.content(), nowMillis), isComplete);
+        String publisher = known == null ? claim.publisher() : known.publisher;
+        put(key, new Claim(number, claim.content(), nowMillis, isComplete ? "" : publisher), isComplete);
         return isComplete
                 ? EmptyResults.DONE
-                : new Result.Qos2Received(number, unfinishedNumbers.first(), known != null);
+                : new Result.MessageIdClaimed(number, unfinishedNumbers.first(), known != null, publisher);
     }
 
     /** Evicts the oldest id that has no attempt in flight, if the table is full. Returns false if there is none. */
@@ -114,14 +123,16 @@ public final class MessageIds {
         if (!isComplete) {
             unfinishedNumbers.add(claim.number);
         }
-        memoryAccount.add(ID_BYTES);
+        memoryAccount.add(claim.bytes());
     }
 
     private void remove(UUID key) {
-        if (complete.remove(key) == null) {
-            unfinishedNumbers.remove(Objects.requireNonNull(unfinished.remove(key)).number);
+        Claim claim = complete.remove(key);
+        if (claim == null) {
+            claim = Objects.requireNonNull(unfinished.remove(key));
+            unfinishedNumbers.remove(claim.number);
         }
-        memoryAccount.add(-ID_BYTES);
+        memoryAccount.add(-claim.bytes());
     }
 
     /** Removes at most {@code max} ids whose window has passed. */
@@ -154,11 +165,16 @@ public final class MessageIds {
 
     private static void write(Map<UUID, Claim> claims, ByteWriter out) {
         out.varInt(claims.size());
-        claims.forEach((key, claim) -> out.i64(key.getMostSignificantBits())
-                .i64(key.getLeastSignificantBits())
-                .varLong(claim.number)
-                .i64(claim.content)
-                .varLong(claim.usedAtMillis));
+        claims.forEach((key, claim) -> {
+            out.i64(key.getMostSignificantBits())
+                    .i64(key.getLeastSignificantBits())
+                    .varLong(claim.publisher.isEmpty() ? claim.number : claim.number | WITH_PUBLISHER)
+                    .i64(claim.content)
+                    .varLong(claim.usedAtMillis);
+            if (!claim.publisher.isEmpty()) {
+                out.string(claim.publisher);
+            }
+        });
     }
 
     public void read(ByteReader in) {
@@ -169,7 +185,10 @@ public final class MessageIds {
 
     private void read(ByteReader in, boolean areComplete) {
         for (int i = ListCodec.count(in); i > 0; i--) {
-            put(new UUID(in.i64(), in.i64()), new Claim(in.varLong(), in.i64(), in.varLong()), areComplete);
+            UUID key = new UUID(in.i64(), in.i64());
+            long flagged = in.varLong();
+            long number = flagged & ~WITH_PUBLISHER;
+            put(key, new Claim(number, in.i64(), in.varLong(), number == flagged ? "" : in.string()), areComplete);
         }
     }
 }

@@ -98,6 +98,7 @@ final class CommandSamples extends Samples<Command> {
         add(new EventCommand.IdentifyClient("c", 301, CLIENT));
         add(new EventCommand.ReportOutcome("c", OUTCOME, ORIGIN));
         add(new EventCommand.ClaimMessageId(new UUID(1, 2), 3, true));
+        add("publisher", new EventCommand.ClaimMessageId(new UUID(1, 2), 3, false, "c"));
         add(new EventCommand.LockResponses(new UUID(1, 2), 3, EventCommand.LockResponses.Action.END, 301));
         add(new EventCommand.ReleaseUnacknowledged("c", 301, 302, "r"));
         for (ClientEvent.Detail detail : List.of(

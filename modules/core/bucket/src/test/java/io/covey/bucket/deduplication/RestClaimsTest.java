@@ -43,31 +43,45 @@ class RestClaimsTest {
         fill(MessageIds.IDS_MAX, key -> claim(key, false));
         bucket.restart();
         assertThat(bucket.answer(claim(-1, false))).isInstanceOf(Result.QuotaExceeded.class);
-        Result.Qos2Received oldest = bucket.run(claim(0, false));
+        Result.MessageIdClaimed oldest = bucket.run(claim(0, false));
         assertThat(oldest.repeated()).isTrue();
         bucket.answer(claim(0, true));
         assertThat(bucket.answer(claim(0, false))).isEqualTo(EmptyResults.DONE);
 
-        Result.Qos2Received next = bucket.run(claim(-1, false));
+        Result.MessageIdClaimed next = bucket.run(claim(-1, false));
         assertThat(next.floor()).isEqualTo(oldest.number() + 1);
         assertThat(bucket.owner.statistics().losses().forgottenOrigins()).isEqualTo(1);
         bucket.advanceSeconds(MessageIds.ATTEMPT_MILLIS_MAX / 1_000);
-        assertThat(bucket.<Result.Qos2Received>run(claim(-2, false)).floor()).isEqualTo(next.floor() + 1);
+        assertThat(bucket.<Result.MessageIdClaimed>run(claim(-2, false)).floor())
+                .isEqualTo(next.floor() + 1);
+        checkAllExpire();
+    }
+
+    @Test
+    void aRetryKeepsThePublisherOfItsFirstAttempt() {
+        Result.MessageIdClaimed first = bucket.run(new EventCommand.ClaimMessageId(new UUID(0, 0), 1, false, "first"));
+        bucket.answer(claim(0, false));
+        bucket.restart();
+
+        Result.MessageIdClaimed retry = bucket.run(new EventCommand.ClaimMessageId(new UUID(0, 0), 1, false, "retry"));
+
+        assertThat(retry.publisher()).isEqualTo("first");
+        assertThat(retry.number()).isEqualTo(first.number());
         checkAllExpire();
     }
 
     @Test
     void anIdThatNeverCompletesStopsHoldingTheFloor() {
-        long first = bucket.<Result.Qos2Received>run(claim(0, false)).number();
+        long first = bucket.<Result.MessageIdClaimed>run(claim(0, false)).number();
         for (long seconds = 60; seconds < MessageIds.UNFINISHED_MILLIS_MAX / 1_000; seconds += 60) {
             bucket.advanceSeconds(60);
-            assertThat(bucket.<Result.Qos2Received>run(claim(0, false)).number())
+            assertThat(bucket.<Result.MessageIdClaimed>run(claim(0, false)).number())
                     .isEqualTo(first);
         }
         bucket.advanceSeconds(60);
         assertThat(bucket.answer(claim(0, false))).isInstanceOf(Result.QuotaExceeded.class);
         bucket.advanceSeconds(60);
-        assertThat(bucket.<Result.Qos2Received>run(claim(0, false)).floor()).isGreaterThan(first);
+        assertThat(bucket.<Result.MessageIdClaimed>run(claim(0, false)).floor()).isGreaterThan(first);
     }
 
     @Test

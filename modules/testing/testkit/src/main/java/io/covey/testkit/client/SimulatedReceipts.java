@@ -81,6 +81,7 @@ public final class SimulatedReceipts implements SimulatedFeature {
         /** Whether the format version distinguishes a dropped message from an unconfirmed one. */
         boolean isExact;
 
+        boolean isDelayed;
         int transmissions;
         boolean accepted;
 
@@ -96,7 +97,15 @@ public final class SimulatedReceipts implements SimulatedFeature {
                 properties.add(Property.MESSAGE_EXPIRY_INTERVAL, 2);
             }
             transmissions++;
-            return new Publish(dup, qos, false, topic, packetId, properties.build(), new byte[0]);
+            String name = isDelayed ? "$delayed/1/" + topic : topic;
+            return new Publish(dup, qos, false, name, packetId, properties.build(), new byte[0]);
+        }
+
+        /** Makes this a delayed message. Its receivers are those of a later time, and a second shard may publish it. */
+        void delay() {
+            isDelayed = true;
+            required.clear();
+            transmissions++;
         }
 
         boolean isComplete() {
@@ -301,8 +310,15 @@ public final class SimulatedReceipts implements SimulatedFeature {
     private final class RestCaller extends SimulatedClient {
         private @Nullable Sent inFlight;
 
+        private int requests;
+
         RestCaller() {
             super(world, "rest-caller", true);
+        }
+
+        @Override
+        protected String idInConnect() {
+            return id + "/" + requests++; // each request has its own client id
         }
 
         @Override
@@ -322,6 +338,9 @@ public final class SimulatedReceipts implements SimulatedFeature {
                 }
                 if (reader.subscribed && nodes.hasFormat(FormatVersion.REST_CLAIMS)) {
                     inFlight = nextMessage();
+                    if (!hasSmallQueues && sent.size() % 2 == 0) {
+                        inFlight.delay();
+                    }
                     transmit();
                 } else {
                     publishLater();
