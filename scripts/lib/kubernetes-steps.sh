@@ -63,11 +63,38 @@ step_rollback() {
   await_rollout
 }
 
+has_secret() { [ "$(kubectl -n "$namespace" exec "mqtt-covey-$1" -c covey -- cat "/etc/covey/$2/secret")" = "$3" ]; }
+
+change_secret() { # SECRET_NAME DIRECTORY_IN_POD VALUE
+  local number since
+  kubectl -n "$namespace" patch secret "$1" -p "{\"stringData\": {\"secret\": \"$3\"}}" >&2
+  for number in 0 1 2; do eventually 120 has_secret "$number" "$2" "$3"; done
+  since=$(date -u +%FT%TZ)
+  documented 'kubectl -n mqtt exec mqtt-covey-0 -c covey -- covey reload'
+  for number in 0 1 2; do eventually 10 has_logged "$number" 'cluster secret reloaded' --since-time="$since"; done
+}
+
+rotate_secret_live() {
+  local pods accepted secret
+  pods=$(pod_ids)
+  accepted=$(connects)
+  secret=$(openssl rand -hex 32)
+  change_secret nodes-2 cluster "$secret"
+  change_secret nodes-2-copy cluster-former "$secret"
+  [ "$(pod_ids)" = "$pods" ] || fail "the rotation replaced a pod"
+  [ "$(connects)" = "$accepted" ] || fail "the rotation made $(($(connects) - accepted)) clients reconnect"
+}
+
 step_secret() { # nodes that know the former secret, both, or the new one alone are together in between
   documented 'kubectl -n mqtt create secret generic nodes-2 --from-literal=secret=$(openssl rand -hex 32)'
   upgrade --set clusterSecret.existingSecret=nodes-2,clusterSecret.formerSecret=mqtt-covey-cluster
   await_rollout
-  upgrade --set clusterSecret.formerSecret=
+  kubectl -n "$namespace" create secret generic nodes-2-copy \
+    --from-literal=secret="$(kubectl -n "$namespace" get secret nodes-2 -o 'jsonpath={.data.secret}' | base64 -d)" >&2
+  upgrade --set clusterSecret.formerSecret=nodes-2-copy
+  await_rollout
+  rotate_secret_live
+  upgrade --set clusterSecret.formerSecret= # each new pod must join those that have reloaded
   await_rollout
 }
 
