@@ -1,6 +1,7 @@
 package io.covey.source;
 
 import io.covey.broker.sink.SinkPort;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.source.log.Checkpoint;
 import io.covey.source.log.PartitionFeed;
 import io.covey.source.log.SourceRecord;
@@ -90,7 +91,9 @@ final class PartitionWorker implements PartitionFeed, StepRunner.Listener {
 
     @Override
     public Checkpoint finished() {
-        return start.at(finishedOffset);
+        // A worker that has started before the upgrade was complete records its rule from then on.
+        String rule = port.hasFormat(FormatVersion.SOURCE_RULES) ? source.settings().ruleFingerprint : start.rule();
+        return new Checkpoint(finishedOffset, start.topicId(), start.generation(), rule);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.covey.source;
 
 import io.covey.broker.sink.SinkPort;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.source.log.Checkpoint;
 import io.covey.source.log.PartitionFeed;
 import io.covey.source.log.RecordLog;
@@ -52,6 +53,22 @@ final class RunningSource implements RecordLog.Listener {
     /** Returns a future that completes when the offsets are committed and the group is left, or that has timed out. */
     synchronized CompletableFuture<Void> stop() {
         return Objects.requireNonNull(reader).close();
+    }
+
+    @Override
+    public Checkpoint claim(Checkpoint planned) {
+        // A recorded rule shows that the cluster has the format version, even if this node has not seen that yet.
+        if (planned.rule().isEmpty() && !ports.get(0).hasFormat(FormatVersion.SOURCE_RULES)) {
+            return planned;
+        }
+        Checkpoint claimed = planned.forRule(source.settings().ruleFingerprint, environment.random());
+        if (claimed.generation() != planned.generation()) {
+            LOG.info(
+                    "source has another rule, publishing uncommitted records again; source={} offset={}",
+                    source.settings().name,
+                    claimed.offset());
+        }
+        return claimed;
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.covey.config.Key;
 import io.covey.config.SinkKeys;
 import io.covey.config.SourceKeys;
 import io.covey.config.TargetKeys;
+import io.covey.config.ValidationKeys;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.Namespace;
 import io.covey.reload.FileChecksum;
@@ -85,6 +86,7 @@ final class SourceReader {
         values.putAll(configuration.section(SourceKeys.SECTION + "." + name + "."));
         values.put("properties", FileChecksum.of(get(SourceKeys.PROPERTIES_FILE)));
         boolean decodes = get(SourceKeys.SQL).toLowerCase(Locale.ROOT).contains("schema_");
+        values.put(SourceSettings.SCHEMAS, decodes ? describeSchemas() : "");
         return new SourceSettings(
                 name,
                 KafkaLog.read(configuration, name, topics, group()),
@@ -98,6 +100,19 @@ final class SourceReader {
                         get(SourceKeys.DEAD_LETTER_BYTES),
                         get(SourceKeys.OVERFLOW).equals("drop-dead-letters"),
                         get(SourceKeys.BUFFER_BYTES)));
+    }
+
+    /** Returns a text that changes with the output of any schema. It omits paths, which may differ between nodes. */
+    private String describeSchemas() {
+        return configuration.names(ValidationKeys.SCHEMAS).stream()
+                .map(schema -> String.join(
+                        " ",
+                        schema,
+                        configuration.get(ValidationKeys.SCHEMA_TYPE.named(schema)),
+                        configuration.get(ValidationKeys.CHARSET.named(schema)),
+                        configuration.get(ValidationKeys.MESSAGE_TYPE.named(schema)),
+                        FileChecksum.of(configuration.get(ValidationKeys.DESCRIPTOR_FILE.named(schema)))))
+                .collect(Collectors.joining("\n"));
     }
 
     /** Checks for the library, which the embedded broker does not include. */

@@ -1,6 +1,7 @@
 package io.covey.source;
 
 import io.covey.broker.sink.SinkPort;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.deadletter.SinkQueueReplay;
 import io.covey.protocol.Message;
 import java.util.ArrayDeque;
@@ -36,6 +37,9 @@ final class SourceReplay extends SinkQueueReplay implements StepRunner.Listener 
     @Override
     public void opened(long incarnation, long epoch) {
         String numbering = source.settings().name + "/" + listing().token() + "/" + incarnation;
+        if (port.hasFormat(FormatVersion.SOURCE_RULES)) {
+            numbering += "/" + source.settings().ruleFingerprint; // an interrupted replay may have had other rows
+        }
         runner = new StepRunner(source, port, numbering, true, this);
     }
 

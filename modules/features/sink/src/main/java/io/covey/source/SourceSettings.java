@@ -1,22 +1,35 @@
 package io.covey.source;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.covey.broker.publish.SinkInput;
 import io.covey.config.Configuration;
 import io.covey.payload.NamedSchema;
 import io.covey.rules.expression.FunctionTable;
 import io.covey.source.log.RecordLog;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /** The validated configuration of one source. Reading it starts no thread and contacts no server. Immutable. */
 public final class SourceSettings {
+
+    /** The entry of {@link Description#values} that describes the schemas with which the rule may decode. */
+    static final String SCHEMAS = "schemas";
 
     final String name;
     final RecordLog log;
     final RecordConverter converter;
     final Description description;
     final Policy policy;
+
+    /**
+     * Identifies what selects the rows of a record and their receivers. It is stored in Kafka, so a release that
+     * computes it differently publishes uncommitted records twice.
+     */
+    final String ruleFingerprint;
 
     /**
      * What the status shows of the configuration.
@@ -48,6 +61,14 @@ public final class SourceSettings {
         this.converter = converter;
         this.description = description;
         this.policy = policy;
+        String rule = String.join(
+                "\0",
+                description.sql(),
+                description.values().getOrDefault(SCHEMAS, ""),
+                converter.template.tenant().toString(),
+                converter.template.topic().toString());
+        this.ruleFingerprint = HexFormat.of()
+                .toHexDigits(UUID.nameUUIDFromBytes(rule.getBytes(UTF_8)).getLeastSignificantBits());
     }
 
     /**

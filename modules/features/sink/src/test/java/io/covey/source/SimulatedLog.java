@@ -11,6 +11,8 @@ import io.covey.source.log.SourceStore;
 import io.covey.testkit.scenario.SimulationAddOn;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -56,6 +58,9 @@ final class SimulatedLog implements RecordLog {
         final int index;
 
         private final List<Cursor> zombies = new ArrayList<>();
+        /** The reader that has first committed each offset. */
+        private final NavigableMap<Long, Listener> committers = new TreeMap<>();
+
         private @Nullable Cursor owner;
         private long end;
         private long committed;
@@ -80,6 +85,11 @@ final class SimulatedLog implements RecordLog {
 
         boolean isCommitted() {
             return committed == end;
+        }
+
+        /** Returns the reader that has reported a committed record as finished. */
+        Listener finisherOf(SourceRecord record) {
+            return committers.higherEntry(record.offset()).getValue();
         }
 
         /** Resets the offset like Kafka's tools, which require an empty group. */
@@ -121,14 +131,18 @@ final class SimulatedLog implements RecordLog {
                 var unused = owner.feed.stop();
                 commit(owner.feed.finished());
             }
-            Checkpoint start = Checkpoint.resume(committed, metadataBug.apply(metadata), "id", random::nextLong);
+            Checkpoint start =
+                    reader.claim(Checkpoint.resume(committed, metadataBug.apply(metadata), "id", random::nextLong));
             commit(start);
             owner = new Cursor(reader, reader.assigned(TOPIC, index, start), start.offset());
         }
 
         private void commit(Checkpoint checkpoint) {
+            if (owner != null) {
+                committers.putIfAbsent(checkpoint.offset(), owner.reader);
+            }
             committed = checkpoint.offset();
-            metadata = checkpoint.metadata();
+            metadata = checkpoint.metadata("");
         }
 
         private void fetch(Cursor cursor) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.broker.Node;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.config.ConfigurationLoader;
 import io.covey.deadletter.DeadLetterMonitor;
 import io.covey.protocol.QoS;
@@ -48,6 +49,9 @@ final class SimulatedSources implements SimulationAddOn {
     /** Each record has two rows. Until the repair, the rule fails on offsets that end in 7. */
     private static final String RULE = "FOREACH ['a', 'b'] AS part DO part, payload AS id FROM \"commands\"";
 
+    /** Gives its only row the index that the other rule gives to another row. */
+    private static final String SHORT_RULE = RULE.replace("'a', ", "");
+
     private static final String TOPICS = "$tenants/fleet/commands/";
 
     private static final String FAILING = " WHERE NOT regex_match(payload, '7$') OR 1 / 0 = 1";
@@ -61,6 +65,8 @@ final class SimulatedSources implements SimulationAddOn {
     private @Nullable World world;
     private @Nullable SimulatedLog log;
     private CompletableFuture<?> replay = CompletableFuture.completedFuture(null);
+    private boolean changesRule;
+    private int shortRules;
     private long replayed;
     private int storedBeforeRewind = -1;
     private long rewoundTo;
@@ -117,6 +123,19 @@ final class SimulatedSources implements SimulationAddOn {
         this.metadataBug = metadataBug;
     }
 
+    /**
+     * Gives every second incarnation another rule. Each record must then have all rows of the reader that has finished
+     * it, but may have duplicates.
+     */
+    SimulatedSources changingTheRule() {
+        changesRule = true;
+        return this;
+    }
+
+    int shortRules() {
+        return shortRules;
+    }
+
     private World world() {
         return Objects.requireNonNull(world);
     }
@@ -147,9 +166,12 @@ final class SimulatedSources implements SimulationAddOn {
         }
     }
 
-    /** Publishes in a tenant, which hides the messages from the simulation's own subscribers of {@code #}. */
     private List<SourceSettings> settings(boolean repaired) {
-        String sql = repaired ? RULE : RULE + FAILING;
+        return settings(repaired ? RULE : RULE + FAILING);
+    }
+
+    /** Publishes in a tenant, which hides the messages from the simulation's own subscribers of {@code #}. */
+    private List<SourceSettings> settings(String sql) {
         MessageTemplate template = new MessageTemplate(
                 Template.parse("fleet"),
                 Template.parse("commands/${key}"),
@@ -198,6 +220,12 @@ final class SimulatedSources implements SimulationAddOn {
         return new Incarnation() {
             @Override
             public void serving() {
+                // Older formats do not record the rule.
+                changesRule &= node.state().members().formatVersion() == FormatVersion.NEWEST;
+                if (changesRule && serving.size() % 2 == 1) {
+                    sources.configure(settings(SHORT_RULE + FAILING));
+                    shortRules++;
+                }
                 sinks.serve();
                 sources.serve(node);
                 serving.add(sources);
@@ -214,6 +242,13 @@ final class SimulatedSources implements SimulationAddOn {
 
     private static Stream<String> messagesOf(SourceRecord record) {
         return Stream.of("a ", "b ").map(part -> part + record.partition() + "-" + record.offset());
+    }
+
+    private Stream<String> requiredMessagesOf(SourceRecord record) {
+        RunningSource reader =
+                (RunningSource) log().partitions.get(record.partition()).finisherOf(record);
+        return messagesOf(record)
+                .skip(reader.source.settings().description.sql().startsWith(SHORT_RULE) ? 1 : 0);
     }
 
     private List<String> rewoundMessages() {
@@ -237,7 +272,7 @@ final class SimulatedSources implements SimulationAddOn {
         Set<String> stored = new HashSet<>(target.stored);
         List<String> missing = log().partitions.stream()
                 .flatMap(partition -> partition.records.stream())
-                .flatMap(SimulatedSources::messagesOf)
+                .flatMap(this::requiredMessagesOf)
                 .filter(message -> !stored.contains(message))
                 .toList();
         long letters = newest.status().get(0).deadLetters().count();
@@ -253,6 +288,9 @@ final class SimulatedSources implements SimulationAddOn {
     }
 
     private String checkRetained() {
+        if (shortRules > 0) {
+            return ""; // the messages of two generations have no order
+        }
         Map<String, String> expected = new HashMap<>();
         target.stored.forEach(message -> expected.put(TOPICS + "device" + message.split("[ -]", -1)[1], message));
         return retained.poll(Objects.requireNonNull(newestNode), expected);
@@ -273,6 +311,15 @@ final class SimulatedSources implements SimulationAddOn {
 
     @Override
     public void verify() {
+        if (shortRules == 0) {
+            verifyOnceAndInOrder();
+        }
+        assertThat(target.stored.subList(storedBeforeRewind, target.stored.size()))
+                .as("the messages after the rewind")
+                .isEqualTo(rewoundMessages());
+    }
+
+    private void verifyOnceAndInOrder() {
         Set<String> repeatable = log().partitions.stream() // a backup keeps no deduplication ids
                 .flatMap(partition -> partition.records.stream())
                 .filter(record -> record.timestamp() * 1_000 <= world().restoredMicros())
@@ -291,8 +338,5 @@ final class SimulatedSources implements SimulationAddOn {
                 throw new AssertionError("[message ordering] the source has queued too late: " + message);
             }
         }
-        assertThat(target.stored.subList(storedBeforeRewind, target.stored.size()))
-                .as("the messages after the rewind")
-                .isEqualTo(rewoundMessages());
     }
 }

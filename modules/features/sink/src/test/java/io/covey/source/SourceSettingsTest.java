@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.covey.broker.publish.SinkInput;
 import io.covey.config.ConfigurationException;
 import io.covey.config.ConfigurationLoader;
+import io.covey.payload.NamedSchema;
+import io.covey.payload.TextFormat;
 import io.covey.protocol.Message;
 import io.covey.rules.expression.FunctionTable;
 import io.covey.source.log.Checkpoint;
@@ -166,11 +168,64 @@ class SourceSettingsTest {
     void onlyAnUnchangedCommitKeepsItsGeneration() {
         Checkpoint stored = new Checkpoint(10, "id", -7);
 
-        assertThat(Checkpoint.resume(10, stored.metadata(), "id", () -> 1)).isEqualTo(stored);
+        assertThat(Checkpoint.resume(10, stored.metadata(""), "id", () -> 1)).isEqualTo(stored);
         assertThat(Checkpoint.resume(10, "", "id", () -> 1)).isEqualTo(new Checkpoint(10, "id", 1));
-        assertThat(Checkpoint.resume(4, stored.metadata(), "id", () -> 1)).isEqualTo(new Checkpoint(4, "id", 1));
-        assertThat(Checkpoint.resume(10, stored.metadata(), "new", () -> 1)).isEqualTo(new Checkpoint(10, "new", 1));
-        assertThat(Checkpoint.parse(stored.metadata() + " cluster 7")).isEqualTo(stored);
+        assertThat(Checkpoint.resume(4, stored.metadata(""), "id", () -> 1)).isEqualTo(new Checkpoint(4, "id", 1));
+        assertThat(Checkpoint.resume(10, stored.metadata(""), "new", () -> 1)).isEqualTo(new Checkpoint(10, "new", 1));
+        assertThat(Checkpoint.parse(stored.metadata(" cluster 7"))).isEqualTo(stored);
+    }
+
+    @Test
+    void onlyAnotherRecordedRuleStartsANewGeneration() {
+        String rule = fingerprint();
+        String other = fingerprint("topic=other");
+        Checkpoint stored = new Checkpoint(10, "id", -7).forRule(rule, () -> 1);
+
+        assertThat(stored).isEqualTo(new Checkpoint(10, "id", -7, rule));
+        assertThat(stored.forRule(rule, () -> 1)).isEqualTo(stored);
+        assertThat(stored.forRule(other, () -> 1)).isEqualTo(new Checkpoint(10, "id", 1, other));
+        assertThat(Checkpoint.parse(stored.metadata(""))).isEqualTo(stored);
+        assertThat(Checkpoint.parse(stored.metadata(" cluster 7"))).isEqualTo(stored);
+        assertThat(Checkpoint.clusterOf(stored.metadata(" cluster 7"))).isEqualTo("cluster");
+        assertThat(stored.metadata(" cluster 7"))
+                .as("what 0.4.0 parses")
+                .matches("covey1 (\\d{1,18}) (\\S+) (\\p{XDigit}{16})(?: (\\S+) \\d+)?");
+    }
+
+    private static String fingerprint(String... changes) {
+        return read(section("a", changes)).get(0).ruleFingerprint;
+    }
+
+    @Test
+    void theFingerprintChangesOnlyWithTheRowsOrTheirReceivers() {
+        assertThat(fingerprint("payload=on", "qos=2", "paused=true", "topics=commands,more"))
+                .isEqualTo(fingerprint())
+                .isEqualTo("8e5d9c368adbc37f");
+        assertThat(List.of(
+                        fingerprint(),
+                        fingerprint("topic=other"),
+                        fingerprint("tenant=acme"),
+                        fingerprint("topics=", "sql=SELECT * FROM \"commands\"")))
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void theFingerprintChangesWithTheSchemasOnlyIfTheRuleDecodes() {
+        List<String> decoding =
+                section("a", "topics=", "sql=SELECT schema_decode('s', payload) AS v FROM \"commands\"");
+
+        assertThat(withCharset(decoding, "UTF-8")).isNotEqualTo(withCharset(decoding, "UTF-16"));
+        assertThat(withCharset(section("a"), "UTF-8")).isEqualTo(fingerprint());
+    }
+
+    private static String withCharset(List<String> source, String charset) {
+        List<String> keys = new ArrayList<>(source);
+        keys.addAll(List.of("schemas.s.type=text", "schemas.s.charset=" + charset));
+        FunctionTable functions =
+                FunctionTable.builtIn(List.of(new NamedSchema("s", TextFormat.named(charset), List.of())));
+        return SourceSettings.all(ConfigurationLoader.load(null, Map.of(), keys), functions)
+                .get(0)
+                .ruleFingerprint;
     }
 
     @Test

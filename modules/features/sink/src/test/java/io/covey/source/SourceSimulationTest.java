@@ -43,6 +43,19 @@ class SourceSimulationTest {
         }
     }
 
+    @Test
+    @Tag("sampled")
+    @Tag("slow")
+    void noRowIsLostWhenAReaderWithAnotherRuleTakesOver() {
+        int changes = 0;
+        for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
+            SimulatedSources sources = new SimulatedSources(UnaryOperator.identity()).changingTheRule();
+            run(seed, sources);
+            changes += sources.shortRules();
+        }
+        assertThat(changes).as("incarnations with the other rule").isPositive();
+    }
+
     @Tag("slow")
     @ParameterizedTest
     @MethodSource("io.covey.testkit.scenario.Release#sampledFormats")

@@ -195,6 +195,12 @@ public final class FormatVersion {
     /** An administrative record names the cluster that a restored one descends from. */
     public static final int BACKUP_LINEAGE = 14;
 
+    /** The offset metadata of a source has the fingerprint of its rule, and another rule starts a new generation. */
+    public static final int SOURCE_RULES = 14;
+
+    /** A bucket rejects an administrative record whose fencing token is lower than that of an earlier one. */
+    public static final int FENCED_RECORDS = 14;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 14;
 

@@ -245,8 +245,11 @@ final class SourceConsumer implements ConsumerRebalanceListener, AutoCloseable {
 
     private void claim(StartOffsets.Plan plan) {
         listener.stopped(plan.stopped());
+        Map<TopicPartition, StartOffsets.Start> starts = new HashMap<>(plan.starts());
+        starts.replaceAll(
+                (partition, start) -> new StartOffsets.Start(listener.claim(start.checkpoint()), start.lost()));
         Map<TopicPartition, OffsetAndMetadata> claims = new HashMap<>();
-        plan.starts().forEach((partition, start) -> claims.put(partition, toCommit(start.checkpoint())));
+        starts.forEach((partition, start) -> claims.put(partition, toCommit(start.checkpoint())));
         try {
             consumer.commitSync(claims);
         } catch (RebalanceInProgressException notYet) {
@@ -255,7 +258,7 @@ final class SourceConsumer implements ConsumerRebalanceListener, AutoCloseable {
         }
         offsets.claimed(claims.keySet(), topics.described());
         committed.putAll(claims);
-        plan.starts().forEach(this::start);
+        starts.forEach(this::start);
         unclaimed.removeAll(claims.keySet());
     }
 
@@ -268,7 +271,7 @@ final class SourceConsumer implements ConsumerRebalanceListener, AutoCloseable {
     }
 
     private OffsetAndMetadata toCommit(Checkpoint checkpoint) {
-        return new OffsetAndMetadata(checkpoint.offset(), checkpoint.metadata() + signature);
+        return new OffsetAndMetadata(checkpoint.offset(), checkpoint.metadata(signature));
     }
 
     private Map<TopicPartition, OffsetAndMetadata> uncommitted(Map<TopicPartition, PartitionFeed> some) {

@@ -9,6 +9,11 @@ public interface RecordLog {
     /** Receives the events of a reader, on any thread. No method blocks. */
     interface Listener {
 
+        /** Returns the checkpoint to commit before a partition starts, which may be of a new generation. */
+        default Checkpoint claim(Checkpoint planned) {
+            return planned;
+        }
+
         /** Starts a partition at a checkpoint that has been committed. */
         PartitionFeed assigned(String topic, int partition, Checkpoint start);
 
