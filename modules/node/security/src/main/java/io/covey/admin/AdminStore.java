@@ -2,6 +2,7 @@ package io.covey.admin;
 
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.AdminRecords;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.Message;
 import io.vertx.core.json.JsonObject;
 import java.util.EnumSet;
@@ -57,6 +58,11 @@ final class AdminStore {
     /** Extends the lock during a long task, if this node holds it. */
     void renewLock() {
         lock.renew();
+    }
+
+    /** Returns the fencing token for a write that bypasses {@link #write}, or 0. */
+    long lockToken() {
+        return lock.token();
     }
 
     long nowMillis() {
@@ -151,7 +157,10 @@ final class AdminStore {
                     .map(change -> change.toRecord(now))
                     .toList();
             CompletableFuture<Optional<List<Result.RetainedStored>>> response = new CompletableFuture<>();
-            transport.write(records, response::complete);
+            // A claim needs no token: its renewal must succeed, so that a stalled holder sees that it has lost the
+            // lock.
+            long token = changes.get(from).kind() == RecordKind.LOCK ? 0 : lock.token();
+            transport.write(records, token, response::complete);
             long stored = await(response, "; the change may still take effect, and is safe to retry").stream()
                     .filter(result -> result.refused() == null)
                     .count();
@@ -172,12 +181,12 @@ final class AdminStore {
 
     /** Stores a change before any later one, without waiting. It is lost if the partition is unavailable. */
     void writeAsync(Change change) {
-        transport.write(List.of(change.toRecord(nowMillis())), response -> {});
+        transport.write(List.of(change.toRecord(nowMillis())), 0, response -> {});
     }
 
     /** Runs a task while no other node runs one. */
-    <T> T exclusively(Supplier<T> task) {
-        return lock.whileHeld(task);
+    <T> T exclusively(int formatVersion, Supplier<T> task) {
+        return lock.whileHeld(formatVersion >= FormatVersion.FENCED_RECORDS, task);
     }
 
     /** Returns the cluster time at which a record was written, or 0 if there is none. */

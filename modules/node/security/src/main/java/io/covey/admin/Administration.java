@@ -334,7 +334,7 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
         if (!isClustered) {
             return run(task);
         }
-        return run(() -> store.exclusively(() -> {
+        return run(() -> store.exclusively(node.formatVersion(), () -> {
             overrides.reconcile();
             return task.get();
         }));

@@ -19,6 +19,11 @@ public interface RecordTransport {
     /** Reads a page of records. The callback receives nothing if this node cannot read now, and may never run. */
     void find(int partition, Command.ReadRetained read, Consumer<Optional<Result.RetainedPage>> done);
 
-    /** Stores records in their partitions. The callback receives nothing if this node is not serving, and may never run. */
-    void write(List<Message> records, Consumer<Optional<List<Result.RetainedStored>>> done);
+    /**
+     * Stores records in their partitions. The callback receives nothing if this node is not serving or has lost its lock,
+     * and may never run.
+     *
+     * @param token the fencing token of the writer's lock, or 0
+     */
+    void write(List<Message> records, long token, Consumer<Optional<List<Result.RetainedStored>>> done);
 }

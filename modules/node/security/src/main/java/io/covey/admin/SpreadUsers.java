@@ -9,6 +9,7 @@ import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -37,6 +38,9 @@ final class SpreadUsers {
 
     /** The special characters of topics, each after its predecessor, so that escaping keeps the order of names. */
     private static final String ESCAPED = "\"#*+./";
+
+    /** The prefix of topics that no user has, because a digit follows each escape character in a name. */
+    private static final String FENCE_PREFIX = AdminRecords.SPREAD_PREFIX + "\"fence";
 
     private final RecordTransport transport;
     private final long timeoutMillis;
@@ -106,18 +110,65 @@ final class SpreadUsers {
     }
 
     /** Stores records until one is rejected, and returns how many are stored. */
-    int write(List<Message> records, Runnable beforeSlice) {
+    int write(List<Message> records, long token, Runnable beforeSlice) {
         int stored = 0;
         for (int from = 0; from < records.size() && stored == from; from += SLICE_USERS) {
             beforeSlice.run();
             List<Message> slice = records.subList(from, Math.min(records.size(), from + SLICE_USERS));
-            CompletableFuture<List<Result.RetainedStored>> response = request(done -> transport.write(slice, done));
+            CompletableFuture<List<Result.RetainedStored>> response =
+                    request(done -> transport.write(slice, token, done));
             for (Result.RetainedStored result :
                     await(response, "; the change may still take effect, and is safe to retry")) {
                 stored += result.refused() == null ? 1 : 0;
             }
         }
         return stored;
+    }
+
+    /** Makes the partitions of these users reject the late writes of earlier lock holders. The token 0 has no effect. */
+    void fence(Collection<String> names, long token) {
+        if (token != 0 && !names.isEmpty()) {
+            int count = partitionCount();
+            fence(
+                    names.stream()
+                            .mapToInt(name -> Partitions.ofTopic(topicOf(name), count))
+                            .distinct(),
+                    count,
+                    token);
+        }
+    }
+
+    /** Like {@link #fence(Collection, long)}, for all users. */
+    void fenceAll(long token) {
+        if (token != 0) {
+            int count = partitionCount();
+            fence(IntStream.range(0, count), count, token);
+        }
+    }
+
+    /** Deletes a record that does not exist in each partition, which stores only the token. */
+    private void fence(IntStream partitions, int count, long token) {
+        List<Message> deletions = partitions
+                .mapToObj(partition -> new Message(
+                        unusedTopic(partition, count),
+                        new byte[0],
+                        QoS.AT_LEAST_ONCE,
+                        true,
+                        Properties.EMPTY,
+                        0,
+                        Message.NEVER))
+                .toList();
+        CompletableFuture<List<Result.RetainedStored>> response =
+                request(done -> transport.write(deletions, token, done));
+        await(response, "");
+    }
+
+    private static String unusedTopic(int partition, int count) {
+        return IntStream.range(0, Integer.MAX_VALUE)
+                .mapToObj(i -> FENCE_PREFIX + i)
+                .filter(topic -> Partitions.ofTopic(topic, count) == partition)
+                .findFirst()
+                .orElseThrow();
     }
 
     long count() {
@@ -168,11 +219,15 @@ final class SpreadUsers {
     }
 
     private IntStream partitions() {
+        return IntStream.range(0, partitionCount());
+    }
+
+    private int partitionCount() {
         int count = transport.partitionCount();
         if (count == 0) {
             throw notReady();
         }
-        return IntStream.range(0, count);
+        return count;
     }
 
     private CompletableFuture<Result.RetainedPage> page(int partition, String filter, String after) {

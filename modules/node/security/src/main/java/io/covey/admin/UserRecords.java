@@ -102,11 +102,11 @@ final class UserRecords {
 
     /** Reads the users that the current task will {@link #get}, which would take a round trip for each. */
     void prefetch(Collection<String> names) {
-        spread.readAll(
-                names.stream()
-                        .filter(name -> mayBeSpread(name) && !ofTask.containsKey(name))
-                        .toList(),
-                ofTask::put);
+        List<String> unread = names.stream()
+                .filter(name -> mayBeSpread(name) && !ofTask.containsKey(name))
+                .toList();
+        spread.fence(unread, store.lockToken());
+        spread.readAll(unread, ofTask::put);
     }
 
     /** Drops what the current task has read. */
@@ -146,6 +146,9 @@ final class UserRecords {
 
     /** Passes all users to the consumer, and meanwhile keeps the lock. */
     void forEach(BiConsumer<String, Message> each) {
+        if (isSpreading()) {
+            spread.fenceAll(store.lockToken());
+        }
         scan("").forEachRemaining(user -> {
             store.renewLock();
             each.accept(user.getKey(), user.getValue());
@@ -178,7 +181,7 @@ final class UserRecords {
         Change notice = noticeOf(ofSpread);
         before.add(notice);
         store.write(before);
-        int stored = spread.write(records, store::renewLock);
+        int stored = spread.write(records, store.lockToken(), store::renewLock);
         store.write(List.of(new Change(RecordKind.NOTICE, notice.key(), notice.value(), 0)));
         if (stored < records.size()) {
             throw new StoreFullException("a node is near mqtt.memory-limit, or a partition has "

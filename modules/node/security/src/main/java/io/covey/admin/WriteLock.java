@@ -12,6 +12,9 @@ import org.slf4j.LoggerFactory;
  * A cluster-wide lock that makes a read, check and write of records atomic. A node stores a claim and then reads all
  * claims; it holds the lock if there is no other. Of two claims, the one with the higher id is withdrawn. A claim is a
  * lease, so the lock of a failed node expires. Confined to the administration's thread.
+ *
+ * <p>A write that has timed out can outlive the lock. Each holder therefore takes a higher fencing token, and a bucket
+ * rejects a record whose token is lower than one that it has seen.
  */
 final class WriteLock {
     static final long LEASE_MILLIS = 10_000;
@@ -19,23 +22,51 @@ final class WriteLock {
     private static final Logger LOG = LoggerFactory.getLogger(WriteLock.class);
     private static final long WAIT_MILLIS_MAX = LEASE_MILLIS + 2_000;
     private static final long POLL_MILLIS = 20;
+    private static final String TOKEN_KEY = "lock-token";
+    private static final String TOKEN = "token";
 
     private final AdminStore store;
     private final String id = UUID.randomUUID().toString();
     private boolean isClaimed;
     private long claimedMillis;
+    private long token;
 
     WriteLock(AdminStore store) {
         this.store = store;
     }
 
-    /** Runs a task while holding the lock. The cache then has all changes of the previous holders. */
-    <T> T whileHeld(Supplier<T> task) {
+    /**
+     * Runs a task while holding the lock. The cache then has all changes of the previous holders.
+     *
+     * @param isFenced whether the cluster's format version has fencing tokens
+     */
+    <T> T whileHeld(boolean isFenced, Supplier<T> task) {
         try {
             acquire();
+            if (isFenced) {
+                takeToken();
+            }
             return task.get();
         } finally {
+            token = 0;
             withdraw();
+        }
+    }
+
+    /** Returns the fencing token, or 0 if there is none. */
+    long token() {
+        return token;
+    }
+
+    /** Stores the next token. That write also fences the previous holders, before the task reads anything. */
+    private void takeToken() {
+        JsonObject last = store.get(RecordKind.IDENTITY, TOKEN_KEY);
+        // Following the time keeps tokens growing if the record is lost, while other partitions still have its token.
+        token = Math.max(store.nowMillis(), last == null ? 1 : last.getLong(TOKEN) + 1);
+        try {
+            store.write(List.of(Change.put(RecordKind.IDENTITY, TOKEN_KEY, JsonObject.of(TOKEN, token))));
+        } catch (StoreFullException full) { // this must not prevent deletions
+            LOG.warn("the administrative records are full, so only the clock orders the lock's fencing tokens");
         }
     }
 

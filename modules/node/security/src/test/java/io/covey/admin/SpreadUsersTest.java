@@ -91,10 +91,10 @@ class SpreadUsersTest implements RecordTransport, Administration.Node {
     }
 
     @Override
-    public void write(List<Message> records, Consumer<Optional<List<Result.RetainedStored>>> done) {
+    public void write(List<Message> records, long token, Consumer<Optional<List<Result.RetainedStored>>> done) {
         List<Result.RetainedStored> results = new ArrayList<>();
-        records.forEach(record ->
-                partitionOf(record.topic()).write(List.of(record), stored -> results.addAll(stored.orElseThrow())));
+        records.forEach(record -> partitionOf(record.topic())
+                .write(List.of(record), token, stored -> results.addAll(stored.orElseThrow())));
         done.accept(
                 failsAfterWrite && AdminRecords.isSpread(records.get(0).topic())
                         ? Optional.empty()
@@ -161,6 +161,64 @@ class SpreadUsersTest implements RecordTransport, Administration.Node {
                 new Peer("127.0.0.1:1", "tcp", null, null),
                 step::complete);
         return step.join();
+    }
+
+    @Test
+    void aLateWriteOfASpreadUserDoesNotUndoItsDeletion() {
+        format = FormatVersion.FENCED_RECORDS;
+        spread();
+        TestPartition slow = timeOutPut("d1", new Users.Profile(List.of("allow #"), null, null));
+
+        reader.change(() -> reader.users().delete("d1", false)).join();
+        slow.applyDelayed();
+
+        assertThat(reader.run(() -> reader.users().describe("d1", NO_FILE).exists())
+                        .join())
+                .isFalse();
+    }
+
+    @Test
+    void aLateWriteDoesNotChangeAUserThatALaterHolderHasOnlyRead() {
+        format = FormatVersion.FENCED_RECORDS;
+        spread();
+        TestPartition slow = timeOutPut("late", new Users.Profile(List.of("allow #"), null, null));
+
+        assertThat(reader.change(() -> reader.users().describe("late", NO_FILE).exists())
+                        .join())
+                .isFalse();
+        slow.applyDelayed();
+
+        assertThat(reader.users().count()).isEqualTo(UserRecords.CACHED_MAX + 1);
+    }
+
+    @Test
+    void aLateWriteDoesNotCreateAUserWithARoleThatWasDeletedAsUnused() {
+        format = FormatVersion.FENCED_RECORDS;
+        spread();
+        change(users -> users.putRole("admin", List.of("allow #")));
+        TestPartition slow = timeOutPut("late", new Users.Profile(null, List.of("admin"), null));
+
+        change(users -> users.deleteRole("admin"));
+        slow.applyDelayed();
+
+        assertThat(writer.users().count()).isEqualTo(UserRecords.CACHED_MAX + 1);
+    }
+
+    /** Returns the partition at which the write of a spread user waits. */
+    private TestPartition timeOutPut(String name, Users.Profile profile) {
+        String topic = SpreadUsers.topicOf(name);
+        TestPartition slow = partitionOf(topic);
+        assertThat(slow).as("the release of the lock overtakes the write").isNotSameAs(partitions.get(0));
+        slow.isDelayed = records -> {
+            failsAfterWrite = records.get(0).topic().equals(topic);
+            return failsAfterWrite;
+        };
+        assertThatThrownBy(() -> change(users -> users.put(name, HASH, profile, NO_FILE)))
+                .hasCauseInstanceOf(StoreUnavailableException.class);
+        assertThat(failsAfterWrite).isTrue();
+        slow.isDelayed = records -> false;
+        failsAfterWrite = false;
+        return slow;
     }
 
     @Test
@@ -310,6 +368,7 @@ class SpreadUsersTest implements RecordTransport, Administration.Node {
         for (int i = UserRecords.CACHED_MAX + 1; i < total; i++) {
             write(
                     List.of(SpreadUsers.recordOf(Change.put(RecordKind.USER, "d" + i, new JsonObject()), 0)),
+                    0,
                     stored -> {});
         }
         assertThatThrownBy(() -> importFleet(1, true)).hasMessageContaining("would delete more than 250000 users");

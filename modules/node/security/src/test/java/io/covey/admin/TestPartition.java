@@ -5,6 +5,7 @@ import io.covey.bucket.Bucket;
 import io.covey.bucket.batch.Batch;
 import io.covey.bucket.batch.BatchOutcome;
 import io.covey.bucket.command.Command;
+import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.BucketLimits;
@@ -12,7 +13,9 @@ import io.covey.protocol.Message;
 import io.covey.routing.ShardAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** A real bucket behind a transport that can reject requests and lose responses. */
@@ -28,6 +31,16 @@ final class TestPartition implements RecordTransport {
     volatile long nowMillis = 1_000_000;
     private Bucket bucket = new Bucket(BucketLimits.DEFAULT);
     private long sequence;
+
+    /** Selects the writes that wait for {@link #applyDelayed}, and get no response. */
+    volatile Predicate<List<Message>> isDelayed = records -> false;
+
+    private final List<Command> delayed = new CopyOnWriteArrayList<>();
+
+    void applyDelayed() {
+        apply(List.copyOf(delayed));
+        delayed.clear();
+    }
 
     /** Replaces the bucket, as after the loss of all replicas. */
     synchronized void restartEmpty() {
@@ -77,10 +90,14 @@ final class TestPartition implements RecordTransport {
     }
 
     @Override
-    public void write(List<Message> records, Consumer<Optional<List<Result.RetainedStored>>> done) {
+    public void write(List<Message> records, long token, Consumer<Optional<List<Result.RetainedStored>>> done) {
         List<Command> commands = records.stream()
-                .<Command>map(each -> new Command.StoreRetained(each, null))
+                .<Command>map(each -> new Command.StoreRetained(each, DeduplicationId.ofLock(token)))
                 .toList();
+        if (isDelayed.test(records)) {
+            delayed.addAll(commands);
+            return;
+        }
         request(
                 () -> apply(commands).stream()
                         .map(Result.RetainedStored.class::cast)

@@ -4,6 +4,7 @@ import io.covey.broker.lane.Lanes;
 import io.covey.broker.retained.RetainedReads;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.bucket.command.Command;
+import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.AdminRecords;
@@ -55,25 +56,34 @@ public final class AdminPort {
     /**
      * Stores records, in order within each partition. A record with an empty payload is removed.
      *
-     * @param done receives one result per record once all replicas have them, or nothing if this node is not serving
+     * @param token the fencing token of the writer's lock, or 0
+     * @param done receives one result per record once all replicas have them, or nothing if this node is not serving or
+     *     a partition has seen a higher token
      */
-    public void write(List<Message> records, Consumer<Optional<List<Result.RetainedStored>>> done) {
+    public void write(List<Message> records, long token, Consumer<Optional<List<Result.RetainedStored>>> done) {
         loop.submit(() -> {
             if (!records.stream().allMatch(each -> isAvailable(lanes.partitionOfTopic(each.topic())))) {
                 done.accept(Optional.empty());
                 return;
             }
-            List<Result.RetainedStored> results = new ArrayList<>();
+            List<Result> results = new ArrayList<>();
             for (Message each : records) {
                 lanes.lane(lanes.partitionOfTopic(each.topic()))
-                        .submit(new Command.StoreRetained(each, null), true, result -> {
-                            results.add((Result.RetainedStored) result);
+                        .submit(new Command.StoreRetained(each, DeduplicationId.ofLock(token)), true, result -> {
+                            results.add(result);
                             if (results.size() == records.size()) {
-                                done.accept(Optional.of(results));
+                                done.accept(unlessFenced(results));
                             }
                         });
             }
         });
+    }
+
+    private static Optional<List<Result.RetainedStored>> unlessFenced(List<Result> results) {
+        return results.stream().anyMatch(Result.Fenced.class::isInstance)
+                ? Optional.empty()
+                : Optional.of(
+                        results.stream().map(Result.RetainedStored.class::cast).toList());
     }
 
     public int partitionCount() {

@@ -6,12 +6,38 @@ import io.covey.broker.TestCluster;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.model.AdminRecords;
+import io.covey.protocol.Message;
+import io.covey.protocol.Properties;
+import io.covey.protocol.QoS;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class AdminPortTest {
+    @Test
+    void aWriteWithALowerTokenFails() {
+        TestCluster cluster = new TestCluster();
+        AdminPort port = cluster.start(1, 1).node.admin();
+        Message record = new Message(
+                AdminRecords.PREFIX + "ban/a",
+                new byte[1],
+                QoS.AT_LEAST_ONCE,
+                true,
+                Properties.EMPTY,
+                0,
+                Message.NEVER);
+        List<Boolean> stored = new ArrayList<>();
+
+        for (long token : new long[] {5, 5, 4, 0, 6, 5}) {
+            port.write(List.of(record, record), token, results -> stored.add(results.isPresent()));
+            cluster.time.pass(100);
+        }
+
+        assertThat(stored).containsExactly(true, true, false, true, true, false);
+        assertThat(cluster.buckets.replicasAreEqual()).isTrue();
+    }
+
     @Test
     void readsAboveTheLimitFailOnlyForTheirPartitionAndUntilItResponds() {
         TestCluster cluster = new TestCluster();

@@ -780,7 +780,8 @@ public sealed interface Command {
     }
 
     /**
-     * Stores a retained message, or deletes it if the payload is empty [MQTT-3.3.1-6].
+     * Stores a retained message, or deletes it if the payload is empty [MQTT-3.3.1-6]. Returns {@link Result.Fenced} if
+     * the origin is an outdated {@link DeduplicationId#ofLock}.
      *
      * @param atQuota whether the topic's tenant has reached its quota of retained bytes
      */
@@ -838,6 +839,9 @@ public sealed interface Command {
 
         @Override
         public int formatMin() {
+            if (origin != null && origin.isOfLock()) {
+                return FormatVersion.FENCED_RECORDS;
+            }
             return onRejection == OnRejection.KEEP_OLD ? FormatVersion.OLDEST : FormatVersion.RETAINED_UPDATES;
         }
 

@@ -30,6 +30,7 @@ public record DeduplicationId(String source, long incarnation, long number, long
     /** See {@link #rejection}. */
     public static final String REJECTION_SUFFIX = "!";
 
+    private static final String LOCK_SOURCE = "a:";
     private static final String RECEIPT_PREFIX = EVENT_PREFIX + "r";
 
     private static final String DEFERRED_PREFIX = REPUBLISH_PREFIX + SharedBacklog.DEFERRED_PREFIX;
@@ -64,6 +65,19 @@ public record DeduplicationId(String source, long incarnation, long number, long
     /** Returns the origin of a REST publish whose message id this partition has numbered. */
     public static DeduplicationId ofMessageId(int partition, long number, long floor) {
         return new DeduplicationId("i:" + partition, 0, number, floor);
+    }
+
+    /**
+     * Returns the origin of an administrative record that was written under the lock with this fencing token, or null
+     * for the token 0. Needs {@code FormatVersion.FENCED_RECORDS}.
+     */
+    public static @Nullable DeduplicationId ofLock(long token) {
+        return token == 0 ? null : new DeduplicationId(LOCK_SOURCE, token, 1, 1);
+    }
+
+    /** Returns whether this id carries a fencing token instead of identifying a publish. */
+    public boolean isOfLock() {
+        return source.equals(LOCK_SOURCE);
     }
 
     /** Returns whether the publish is an outbox entry, such as a will or an event. */

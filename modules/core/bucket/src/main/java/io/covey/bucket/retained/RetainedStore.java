@@ -81,10 +81,13 @@ public final class RetainedStore {
     }
 
     public Result retain(Command.StoreRetained retain, long nowMillis) {
+        DeduplicationId origin = retain.origin();
+        if (origin != null && origin.isOfLock()) {
+            return retainUnlessFenced(retain.message(), origin, nowMillis);
+        }
         Message message = retain.message();
         RetainedValue value = new RetainedValue(message, version + 1);
         RetainedValue present = index.find(value);
-        DeduplicationId origin = retain.origin();
         if (origin != null && origins.isDuplicate(origin)) { // [MQTT-4.3.3-10]
             return new Result.RetainedStored(present == null ? version : present.version(), null, shapes.version());
         }
@@ -120,6 +123,15 @@ public final class RetainedStore {
             count(value, 1);
         }
         return new Result.RetainedStored(version, null, shapes.version());
+    }
+
+    /** Stores an administrative record, or returns {@link Result.Fenced} if a later holder of the lock has written. */
+    private Result retainUnlessFenced(Message record, DeduplicationId lock, long nowMillis) {
+        if (origins.isFinished(lock)) {
+            return EmptyResults.FENCED;
+        }
+        origins.record(lock.withNumber(0), nowMillis); // below the floor, so the token is idle and expires
+        return retain(new Command.StoreRetained(record, null), nowMillis);
     }
 
     /** Rejects a message. If its publisher continues unaware, the old value must not pass for the current one. */

@@ -49,7 +49,7 @@ class AdminRequestsTest implements RecordTransport, Administration.Node {
     }
 
     @Override
-    public void write(List<Message> records, Consumer<Optional<List<Result.RetainedStored>>> done) {
+    public void write(List<Message> records, long token, Consumer<Optional<List<Result.RetainedStored>>> done) {
         done.accept(Optional.of(
                 Collections.nCopies(records.size(), new Result.RetainedStored(0, QuotaReason.RETAINED_BYTES))));
     }

@@ -15,6 +15,7 @@ import io.covey.bucket.Bucket;
 import io.covey.bucket.batch.Batch;
 import io.covey.bucket.batch.BatchOutcome;
 import io.covey.bucket.command.Command;
+import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.BucketLimits;
@@ -138,9 +139,10 @@ final class TestAdministration implements RecordTransport, Administration.Node, 
     }
 
     @Override
-    public void write(List<Message> records, Consumer<Optional<List<Result.RetainedStored>>> done) {
+    public void write(List<Message> records, long token, Consumer<Optional<List<Result.RetainedStored>>> done) {
         done.accept(Optional.of(records.stream()
-                .map(each -> (Result.RetainedStored) apply(new Command.StoreRetained(each, null)))
+                .map(each ->
+                        (Result.RetainedStored) apply(new Command.StoreRetained(each, DeduplicationId.ofLock(token))))
                 .toList()));
     }
 

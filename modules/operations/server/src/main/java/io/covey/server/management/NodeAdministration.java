@@ -80,12 +80,12 @@ public final class NodeAdministration implements RecordTransport, Administration
     }
 
     @Override
-    public void write(List<Message> records, Consumer<Optional<List<Result.RetainedStored>>> done) {
+    public void write(List<Message> records, long token, Consumer<Optional<List<Result.RetainedStored>>> done) {
         Node current = running.serving();
         if (current == null) {
             done.accept(Optional.empty());
         } else {
-            current.admin().write(records, done);
+            current.admin().write(records, token, done);
         }
     }
 
