@@ -12,7 +12,7 @@
 # Works with docker compose 2 and docker-compose 1.29. The file .env sets the default of COMPOSE_PROFILES.
 
 x-broker: &broker
-  image: ${COVEY_IMAGE:-covey:0.4.0}
+  image: ${COVEY_IMAGE:-covey:0.5.0}
   # Least privilege: a broker writes only to its volume and to /tmp.
   read_only: true
   tmpfs:
@@ -43,7 +43,7 @@ x-environment: &environment
 services:
   # Generates the cluster secret, a user with a password, and the password of Grafana, on the first start only.
   secrets:
-    image: ${COVEY_IMAGE:-covey:0.4.0}
+    image: ${COVEY_IMAGE:-covey:0.5.0}
     read_only: true
     tmpfs:
       - /tmp

@@ -7,7 +7,11 @@ import java.util.List;
 public record Release(String version, int format) {
     /** All releases, oldest first. */
     public static final List<Release> ALL = List.of(
-            new Release("0.1.0", 8), new Release("0.2.0", 9), new Release("0.3.0", 12), new Release("0.4.0", 13));
+            new Release("0.1.0", 8),
+            new Release("0.2.0", 9),
+            new Release("0.3.0", 12),
+            new Release("0.4.0", 13),
+            new Release("0.5.0", 14));
 
     /** Returns the released format versions that a rolling upgrade to this build raises, oldest first. */
     public static List<Integer> upgradableFormats() {
