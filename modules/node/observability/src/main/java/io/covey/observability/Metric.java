@@ -837,7 +837,7 @@ public enum Metric {
     MEMORY_LIMIT_BYTES(
             Kind.GAUGE,
             "covey_memory_limit_bytes",
-            "size of the memory account, including its reserve for traffic",
+            "size of the memory account, including the traffic reserve",
             ""),
     MEMORY_REJECTING(
             Kind.GAUGE,
@@ -865,7 +865,7 @@ public enum Metric {
             Kind.GAUGE,
             "covey_buckets_failover_bytes",
             "estimated covey_buckets_bytes with one node missing, without messages that can spill; 0 if this node would get no more replicas",
-            "Above covey_buckets_limit_bytes: a failover needs the reserve. Add nodes or increase the heap."),
+            "Above covey_buckets_limit_bytes: a failover needs the failover reserve. Add nodes or increase the heap."),
     BUCKETS_RESERVE_BYTES(
             Kind.GAUGE,
             "covey_buckets_reserve_bytes",

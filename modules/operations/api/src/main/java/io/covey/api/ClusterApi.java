@@ -362,7 +362,7 @@ public final class ClusterApi {
     /** Who holds the memory of a node. */
     public record MemoryUsage(
             @Doc("the use of the node's memory account") long bytes,
-            @Doc("the size of the account, including its reserve for traffic") long bytesMax,
+            @Doc("the size of the account, including the traffic reserve") long bytesMax,
             @Doc("the largest first") List<MemoryOfKind> kinds,
             @Doc(
                             "the publishes rejected for lack of space in the last minute, by the reason of mqtt_publishes_refused_total")
