@@ -22,7 +22,7 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
     public final MessageSource source;
     public final PublicationOwner owner;
     public final Message message;
-    /** The publisher's client id, for No Local and to choose queues. Only {@link #number} changes it. */
+    /** The publisher's client id, for No Local and to choose queues. It changes only in a REST request. */
     public String publisher;
     /** The owner's id for this publication, such as the connection's token or the number of the outbox entry. */
     public final long token;
@@ -151,6 +151,11 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
     public Runnable suspend(PublishWait reason) {
         wait = reason;
         return suspend();
+    }
+
+    /** Takes the publisher of the REST request, so that its messages share their queues [message ordering]. */
+    public void joinRequest(String proposal) {
+        publisher = owner.requestPublisher(proposal);
     }
 
     /**

@@ -23,8 +23,8 @@ public interface PublicationOwner {
         return writes.partitionOf(topic);
     }
 
-    /** Returns the client id under which this owner stores its delayed messages. The first proposal decides. */
-    default String delayedPublisher(String proposal) {
+    /** Returns the client id under which all messages of a REST request are published. The first proposal decides. */
+    default String requestPublisher(String proposal) {
         return proposal;
     }
 

@@ -96,8 +96,8 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
     /** Null unless the client is resending messages. */
     private @Nullable ResentUpdates resends;
 
-    /** Null until the first delayed message. Only a REST request has one other than its client id. */
-    private @Nullable String delayedPublisher;
+    /** Null until the first message of a REST request. */
+    private @Nullable String requestPublisher;
 
     /** Whether the connection has closed while its tenant's rate delayed a publish. */
     private boolean closedOverRate;
@@ -432,9 +432,9 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
     }
 
     @Override
-    public String delayedPublisher(String proposal) {
-        delayedPublisher = delayedPublisher == null ? proposal : delayedPublisher;
-        return delayedPublisher;
+    public String requestPublisher(String proposal) {
+        requestPublisher = requestPublisher == null ? proposal : requestPublisher;
+        return requestPublisher;
     }
 
     /** Stores a delayed message in the bucket of its publisher, whose confirmation completes the publish. */
@@ -443,8 +443,7 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
             return;
         }
         DeduplicationId origin = publication.origin;
-        String publisher = origin == null ? delayedPublisher(session.clientId()) : publication.publisher;
-        int partition = shard.lanes.partitionOfClient(publisher);
+        int partition = shard.lanes.partitionOfClient(publication.publisher);
         if (origin != null) {
             watermarks().sent(origin.number(), partition);
         }
@@ -452,7 +451,7 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
         SessionSettings settings = shard.limits.sessionSettings();
         Command store = new DelayedCommand.Store(
                 new DelayedMessage(
-                        publisher,
+                        publication.publisher,
                         shard.status.encodeSender(client.identity(), settings),
                         client.remoteAddress(),
                         publication.message),

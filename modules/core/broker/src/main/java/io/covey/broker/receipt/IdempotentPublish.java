@@ -56,24 +56,21 @@ final class IdempotentPublish implements StageHook {
         IdempotentPublish hook = new IdempotentPublish(loop, lanes, whenReceived, publication, id);
         publication.attach(hook);
         Runnable resume = publication.suspend(PublishWait.MESSAGE_ID);
-        lanes.lane(hook.partition).submit(hook.claim(), true, result -> {
+        publication.joinRequest(hook.proposePublisher());
+        EventCommand claim = new EventCommand.ClaimMessageId(hook.key, hook.content, false, publication.publisher);
+        lanes.lane(hook.partition).submit(claim, true, result -> {
             hook.claimed(result);
             resume.run();
         });
     }
 
-    private EventCommand claim() {
-        return new EventCommand.ClaimMessageId(
-                key, content, false, publication.isDelayed() ? proposePublisher() : publication.publisher);
-    }
-
     /**
-     * Replaces the random last level of the request's client id. A retried batch of delayed messages then has the same
-     * publisher, and keeps its order even if the first attempt has claimed only some of its ids [message ordering].
+     * Replaces the random last level of the request's client id. A retried batch then has the same publisher, and keeps
+     * its order even if the first attempt has claimed only some of its ids [message ordering].
      */
     private String proposePublisher() {
         String clientId = publication.publisher;
-        return publication.owner.delayedPublisher(clientId.substring(0, clientId.lastIndexOf('/') + 1) + key);
+        return clientId.substring(0, clientId.lastIndexOf('/') + 1) + key;
     }
 
     private void claimed(Result result) {

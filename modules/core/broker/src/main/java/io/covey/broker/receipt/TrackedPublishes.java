@@ -83,6 +83,8 @@ public final class TrackedPublishes implements PublishFeatures.Receipts {
                 && publication.message.qos() != QoS.AT_MOST_ONCE
                 && status.hasFormat(FormatVersion.REST_CLAIMS)) {
             IdempotentPublish.begin(loop, lanes, whenReceived, publication, id);
+        } else {
+            publication.joinRequest(publication.publisher);
         }
     }
 

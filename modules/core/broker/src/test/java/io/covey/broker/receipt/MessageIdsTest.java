@@ -89,7 +89,28 @@ class MessageIdsTest {
         assertThat(cluster.buckets.commands(Command.Append.class))
                 .hasSizeGreaterThan(1)
                 .extracting(Command.Append::publisher)
-                .containsOnly("request0");
+                .containsOnly(
+                        cluster.buckets.commands(Command.Append.class).get(0).publisher());
+    }
+
+    @Test // [message ordering]
+    void aRetriedBatchHasOnePublisherAlthoughTheFirstAttemptClaimedOnlySomeIds() {
+        cluster.buckets.script = submission -> submission.has(Command.Append.class) ? Fault.ANSWER_HELD : Fault.NONE;
+        connect(first).packet(packet("other", "1", "claimed"));
+        cluster.time.pass(50);
+        cluster.buckets.script = submission -> Fault.NONE;
+
+        TestClient retry = connect(second);
+        retry.packet(packet("other", "1", "claimed", 101));
+        retry.packet(packet("other", "2", "new", 102));
+        retry.publish("other", "without id", QoS.AT_LEAST_ONCE);
+        cluster.time.pass(100);
+
+        assertThat(persistent.payloads()).containsExactly("claimed", "new", "without id");
+        assertThat(cluster.buckets.commands(Command.Append.class).stream()
+                        .map(Command.Append::publisher)
+                        .distinct())
+                .hasSize(1);
     }
 
     @ParameterizedTest
