@@ -8,6 +8,10 @@ import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.command.EventCommand.LockResponses.Action;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.model.BucketLimits;
+import io.covey.protocol.ByteReader;
+import java.util.HexFormat;
 import java.util.UUID;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -68,6 +72,22 @@ class RestClaimsTest {
         assertThat(retry.publisher()).isEqualTo("first");
         assertThat(retry.number()).isEqualTo(first.number());
         checkAllExpire();
+    }
+
+    /** No fixture has an unfinished claim, because the recorder waits for its responses. */
+    @Test
+    void readsTheUnfinishedClaimOfAFormat14Snapshot() {
+        String key = "0000000000000000" + "0000000000000007";
+        String numberWithFlag = "858080808080808040";
+        String content = "0000000000000001";
+        String snapshot = "05" + "01" + key + numberWithFlag + content + "09" + "0163" + "00";
+        MemoryAccount account = new MemoryAccount(BucketLimits.DEFAULT);
+        MessageIds ids = new MessageIds(account, new DeduplicationTable(account));
+
+        ids.read(new ByteReader(HexFormat.of().parseHex(snapshot)));
+
+        assertThat(ids.claim(new EventCommand.ClaimMessageId(new UUID(0, 7), 1, false, "retry"), 10))
+                .isEqualTo(new Result.MessageIdClaimed(5, 5, true, "c"));
     }
 
     @Test
