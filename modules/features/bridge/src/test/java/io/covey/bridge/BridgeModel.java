@@ -115,6 +115,11 @@ public final class BridgeModel implements BridgeEvents, AutoCloseable {
         time.passMillis(100);
     }
 
+    /** Stops the bridge gracefully, as when it moves to another node. */
+    public void stopBridge() {
+        bridge.stop();
+    }
+
     /** Cuts the link, makes a change while the remote broker is unreachable, and waits for reconciliation. */
     public void whileOffline(Runnable change) {
         remote.reachable = false;

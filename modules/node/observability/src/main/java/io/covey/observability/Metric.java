@@ -91,8 +91,8 @@ public enum Metric {
             Kind.COUNTER,
             "covey_bridge_reordered_total",
             "messages that overtook a rejected one of their topic: `certain`, or `possible` if responses are missing",
-            "If the order matters, set `bridges.<name>.receive-maximum` to 1. `possible` is an upper bound, and also"
-                    + " rises when a busy connection breaks.",
+            "If the order matters, set `bridges.<name>.receive-maximum` to 1. `possible` also rises when a busy"
+                    + " connection breaks, or its bridge moves to another node.",
             "bridge",
             "direction",
             "certainty"),
@@ -835,10 +835,7 @@ public enum Metric {
             "`covey status` names the largest holders.",
             "kind"),
     MEMORY_LIMIT_BYTES(
-            Kind.GAUGE,
-            "covey_memory_limit_bytes",
-            "size of the memory account, including the traffic reserve",
-            ""),
+            Kind.GAUGE, "covey_memory_limit_bytes", "size of the memory account, including the traffic reserve", ""),
     MEMORY_REJECTING(
             Kind.GAUGE,
             "covey_memory_rejecting",

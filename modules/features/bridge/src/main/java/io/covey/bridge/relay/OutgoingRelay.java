@@ -440,18 +440,23 @@ final class OutgoingRelay implements RepairSender {
         return !transfer.rejected && transfer.number < newestAccepted;
     }
 
+    /** Reports the messages in flight that later ones have overtaken, which the next connection cannot know. */
+    void reportSkipped() {
+        for (OutgoingMessage transfer : inFlight.values()) {
+            if (!transfer.received && wasSkipped(transfer)) {
+                reorderings.possible(true, transfer.message().topic());
+            }
+        }
+    }
+
     /** Reports the reorderings that the lost responses of this connection could have shown. */
     private void reportLostResponses() {
+        reportSkipped();
         List<String> topics = new ArrayList<>();
         for (OutgoingMessage transfer : inFlight.values()) {
-            String topic = transfer.message().topic();
-            if (transfer.received) {
-                continue;
-            }
-            if (wasSkipped(transfer)) {
-                reorderings.possible(true, topic);
-            } else if (link.limits.isV5()) { // an MQTT 3 broker rejects by closing, and then accepts nothing
-                topics.add(topic);
+            // An MQTT 3 broker rejects by closing, and then accepts nothing.
+            if (link.limits.isV5() && !transfer.received && !wasSkipped(transfer)) {
+                topics.add(transfer.message().topic());
             }
         }
         retries.stream().map(each -> each.message().topic()).distinct().forEach(topics::add);

@@ -224,6 +224,7 @@ public final class Relay {
     }
 
     public void leave() {
+        outgoing.reportSkipped();
         second.close();
         relayState.deadLetters().cancel();
     }

@@ -14,7 +14,7 @@ import java.util.Set;
 final class ReorderReporter {
     private final BridgeContext context;
 
-    /** The topics of the resent messages, until a connection has ended here. Bounded by the Receive Maximum. */
+    /** The topics of the resent messages, until a connection has closed here. Bounded by the Receive Maximum. */
     private final Set<String> resentTopics = new HashSet<>();
 
     /** Whether the previous connection ran on this node, so that its messages in flight have been reported. */
@@ -62,7 +62,7 @@ final class ReorderReporter {
         }
     }
 
-    /** Notes that a connection has ended, and has reported its own messages in flight. */
+    /** Notes that a connection has closed, and has reported its own messages in flight. */
     void connectionEnded() {
         knowsPreviousConnection = true;
         resentTopics.clear();

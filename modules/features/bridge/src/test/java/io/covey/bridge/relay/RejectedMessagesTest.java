@@ -145,6 +145,18 @@ class RejectedMessagesTest {
     }
 
     @Test
+    void aStoppingBridgeReportsTheOvertakingOfAnIgnoredMessage() {
+        model.version = ProtocolVersion.V3_1_1;
+        sendTwoAtFullSpeed("x/a", ModelRemote.IGNORE, false);
+        assertThat(model.possiblyReordered).isZero();
+
+        model.stopBridge();
+        model.time.pass(10);
+
+        assertThat(model.possiblyReordered).isEqualTo(1);
+    }
+
+    @Test
     void lostResponsesForDifferentTopicsAreNoReordering() {
         sendTwoAtFullSpeed("x/b", ReasonCode.QUOTA_EXCEEDED, true);
         remote.resetSilent();
