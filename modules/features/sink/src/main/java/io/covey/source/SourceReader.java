@@ -30,6 +30,8 @@ final class SourceReader {
 
     private static final int NAME_CHARS_MAX = 64;
     private static final Pattern KAFKA_TOPIC = Pattern.compile("(?!\\.\\.?$)[A-Za-z0-9._-]{1,249}");
+    /** A call of a schema function whose first argument is not a single literal. */
+    private static final Pattern COMPUTED_SCHEMA = Pattern.compile("(?i)schema_\\w++\\s*+\\(\\s*+(?!'[^']*'\\s*,)");
 
     private final Configuration configuration;
     private final String name;
@@ -86,7 +88,7 @@ final class SourceReader {
         values.putAll(configuration.section(SourceKeys.SECTION + "." + name + "."));
         values.put("properties", FileChecksum.of(get(SourceKeys.PROPERTIES_FILE)));
         boolean decodes = get(SourceKeys.SQL).toLowerCase(Locale.ROOT).contains("schema_");
-        values.put(SourceSettings.SCHEMAS, decodes ? describeSchemas() : "");
+        values.put(SourceSettings.SCHEMAS, decodes ? describeSchemas(get(SourceKeys.SQL)) : "");
         return new SourceSettings(
                 name,
                 KafkaLog.read(configuration, name, topics, group()),
@@ -102,9 +104,14 @@ final class SourceReader {
                         get(SourceKeys.BUFFER_BYTES)));
     }
 
-    /** Returns a text that changes with the output of any schema. It omits paths, which may differ between nodes. */
-    private String describeSchemas() {
+    /**
+     * Returns a text that changes with the output of any schema that the rule can use. It omits paths, which may differ
+     * between nodes.
+     */
+    private String describeSchemas(String sql) {
+        boolean computesName = COMPUTED_SCHEMA.matcher(sql).find();
         return configuration.names(ValidationKeys.SCHEMAS).stream()
+                .filter(schema -> computesName || sql.contains("'" + schema + "'"))
                 .map(schema -> String.join(
                         " ",
                         schema,
