@@ -57,11 +57,10 @@ final class RunningSource implements RecordLog.Listener {
 
     @Override
     public Checkpoint claim(Checkpoint planned) {
-        // A recorded rule shows that the cluster has the format version, even if this node has not seen that yet.
-        if (planned.rule().isEmpty() && !ports.get(0).hasFormat(FormatVersion.SOURCE_RULES)) {
-            return planned;
-        }
-        Checkpoint claimed = planned.forRule(source.settings().ruleFingerprint, environment.random());
+        Checkpoint claimed = planned.forRule(
+                source.settings().ruleFingerprint,
+                ports.get(0).hasFormat(FormatVersion.SOURCE_RULES),
+                environment.random());
         if (claimed.generation() != planned.generation()) {
             LOG.info(
                     "source has another rule, publishing uncommitted records again; source={} offset={}",

@@ -179,11 +179,13 @@ class SourceSettingsTest {
     void onlyAnotherRecordedRuleStartsANewGeneration() {
         String rule = fingerprint();
         String other = fingerprint("topic=other");
-        Checkpoint stored = new Checkpoint(10, "id", -7).forRule(rule, () -> 1);
+        Checkpoint stored = new Checkpoint(10, "id", -7).forRule(rule, true, () -> 1);
 
         assertThat(stored).isEqualTo(new Checkpoint(10, "id", -7, rule));
-        assertThat(stored.forRule(rule, () -> 1)).isEqualTo(stored);
-        assertThat(stored.forRule(other, () -> 1)).isEqualTo(new Checkpoint(10, "id", 1, other));
+        assertThat(stored.forRule(rule, true, () -> 1)).isEqualTo(stored);
+        assertThat(stored.forRule(other, true, () -> 1)).isEqualTo(new Checkpoint(10, "id", 1, other));
+        assertThat(stored.forRule(rule, false, () -> 1)).isEqualTo(new Checkpoint(10, "id", -7));
+        assertThat(stored.forRule(other, false, () -> 1)).isEqualTo(new Checkpoint(10, "id", 1));
         assertThat(Checkpoint.parse(stored.metadata(""))).isEqualTo(stored);
         assertThat(Checkpoint.parse(stored.metadata(" cluster 7"))).isEqualTo(stored);
         assertThat(Checkpoint.clusterOf(stored.metadata(" cluster 7"))).isEqualTo("cluster");
@@ -218,9 +220,22 @@ class SourceSettingsTest {
         assertThat(withCharset(section("a"), "UTF-8")).isEqualTo(fingerprint());
     }
 
-    private static String withCharset(List<String> source, String charset) {
+    @Test
+    void theFingerprintIgnoresSchemasThatTheRuleCannotName() {
+        String other = "schemas.other.type=text";
+        String literal = "sql=SELECT schema_decode( 's', payload) AS v FROM \"commands\"";
+        String computed = "sql=SELECT schema_decode('' + key, payload) AS v FROM \"commands\"";
+
+        assertThat(withCharset(section("a", "topics=", literal), "UTF-8", other))
+                .isEqualTo(withCharset(section("a", "topics=", literal), "UTF-8"));
+        assertThat(withCharset(section("a", "topics=", computed), "UTF-8", other))
+                .isNotEqualTo(withCharset(section("a", "topics=", computed), "UTF-8"));
+    }
+
+    private static String withCharset(List<String> source, String charset, String... more) {
         List<String> keys = new ArrayList<>(source);
         keys.addAll(List.of("schemas.s.type=text", "schemas.s.charset=" + charset));
+        keys.addAll(List.of(more));
         FunctionTable functions =
                 FunctionTable.builtIn(List.of(new NamedSchema("s", TextFormat.named(charset), List.of())));
         return SourceSettings.all(ConfigurationLoader.load(null, Map.of(), keys), functions)

@@ -67,10 +67,12 @@ public record Checkpoint(long offset, String topicId, long generation, String ru
     /**
      * Returns the checkpoint for a reader with this rule. Another rule can give a number to another row, which
      * receivers would drop as a duplicate, so it starts a new generation. Commit that before publishing any record.
+     *
+     * @param records false while the format version allows nodes on 0.4, which would take the rule for another cluster
      */
-    public Checkpoint forRule(String current, LongSupplier random) {
+    public Checkpoint forRule(String current, boolean records, LongSupplier random) {
         boolean continues = rule.isEmpty() || rule.equals(current);
-        return new Checkpoint(offset, topicId, continues ? generation : random.getAsLong(), current);
+        return new Checkpoint(offset, topicId, continues ? generation : random.getAsLong(), records ? current : "");
     }
 
     /**
