@@ -198,7 +198,8 @@ final class AdminStore {
     private <T> T await(CompletableFuture<Optional<T>> response, String consequence) {
         try {
             return response.get(timeoutMillis, TimeUnit.MILLISECONDS)
-                    .orElseThrow(() -> new StoreUnavailableException("this node is not ready; use another node"));
+                    .orElseThrow(() -> new StoreUnavailableException(
+                            "this node is not ready or has lost its lock; use another node" + consequence));
         } catch (TimeoutException | ExecutionException silent) {
             throw new StoreUnavailableException("partition " + AdminRecords.PARTITION
                     + ", which stores users, bans and settings, is not responding" + consequence);

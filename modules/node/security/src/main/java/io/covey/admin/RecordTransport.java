@@ -20,8 +20,8 @@ public interface RecordTransport {
     void find(int partition, Command.ReadRetained read, Consumer<Optional<Result.RetainedPage>> done);
 
     /**
-     * Stores records in their partitions. The callback receives nothing if this node is not serving or has lost its lock,
-     * and may never run.
+     * Stores records in their partitions. The callback receives nothing if this node is not serving or has lost its
+     * lock, and may never run.
      *
      * @param token the fencing token of the writer's lock, or 0
      */

@@ -125,7 +125,7 @@ final class SpreadUsers {
         return stored;
     }
 
-    /** Makes the partitions of these users reject the late writes of earlier lock holders. The token 0 has no effect. */
+    /** Makes the partitions of these users reject the late writes of earlier lock holders. Token 0 has no effect. */
     void fence(Collection<String> names, long token) {
         if (token != 0 && !names.isEmpty()) {
             int count = partitionCount();
