@@ -173,8 +173,8 @@ public final class PendingConnect {
 
     /**
      * Returns whether to close the opened session without its will. An abandoned CONNECT was never accepted, and its
-     * will could follow the client's next connection [per-client ordering]. A delayed will is kept in a resumed session,
-     * where this CONNECT may have cancelled the will of the previous connection.
+     * will could follow the client's next connection [per-client ordering]. A delayed will is kept in a resumed
+     * session, where this CONNECT may have cancelled the will of the previous connection.
      */
     public boolean discardsWill(boolean sessionPresent) {
         Connect.Will will = connect.will();

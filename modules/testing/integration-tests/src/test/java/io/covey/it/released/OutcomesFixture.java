@@ -352,8 +352,8 @@ final class OutcomesFixture {
     }
 
     /**
-     * Fills the first reader beyond its limit, and leaves each meter a message whose receipt fills the second later. The
-     * readers belong to a tenant, so that they do not slow down the other tracked messages.
+     * Fills the first reader beyond its limit, and leaves each meter a message whose receipt fills the second later.
+     * The readers belong to a tenant, so that they do not slow down the other tracked messages.
      */
     private void storeFullReaders() throws IOException, InterruptedException {
         connect(tenant, "reader-" + SNAPSHOT, false)

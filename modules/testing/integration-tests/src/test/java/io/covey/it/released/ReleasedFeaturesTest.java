@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Opens the features, queues, fleet and outcomes fixtures of every release. {@link FixtureRecorder} shows what they hold. */
+/** Opens the features, queues, fleet and outcomes fixtures of every release. {@link FixtureRecorder} writes them. */
 @Timeout(120)
 @BesideOthers
 @Tag("sampled")
