@@ -197,6 +197,7 @@ class BatchCodecTest {
         assertThat(commands).isEqualTo(all);
         results.add(Result.QuotaExceeded.class); // needs a full bucket; written below
         results.add(Result.QueueOnDisk.class); // needs a spilled queue; written below
+        results.add(Result.MessageIdClaimed.class); // the result of an event command; written below
         results.add(Result.DelayedCancelled.class); // DelayedStoreTest reads it from snapshots
         results.addAll(List.of(Result.Redirected.class, Result.Settled.class)); // results of group commands; see above
         Set<Class<?>> answers = new HashSet<>(List.of(Result.class.getPermittedSubclasses()));
@@ -242,6 +243,7 @@ class BatchCodecTest {
                         3)),
                 new Result.SessionDescribed(null),
                 new Result.QueueOnDisk(),
+                new Result.MessageIdClaimed(Long.MAX_VALUE, 1, true, "c"),
                 new Result.RankedSlice(3, List.of(new RankedQuery.RetainedTopic("a", 7)), true, "a"),
                 new Result.Ranked(
                         9,
