@@ -14,14 +14,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Keeps the performance tables of both READMEs equal to the results in the benchmarks page. */
+/** Keeps the performance ratios of both READMEs equal to the results in the benchmarks page. */
 @Tag("smoke")
 @BesideOthers
 class ReadmeBenchmarksTest {
     private static final Path ROOT = Path.of(System.getProperty("covey.root"));
-    private static final Pattern CPU_TIMES = Pattern.compile("[\\d.,]+ µs \\| [\\d.,]+ µs");
+    private static final Pattern RATIO = Pattern.compile("[\\d.]+ \\([\\d.]+–[\\d.]+\\)");
 
-    /** The start of each row of the benchmarks page that a README shows, in the README's order. */
+    /** The start of each row of the benchmarks page whose first ratio a README shows, in the README's order. */
     private static final List<String> ROWS = List.of(
             "| CPU per message |",
             "| transient, QoS 0 | 1 |",
@@ -29,22 +29,23 @@ class ReadmeBenchmarksTest {
             "| transient, QoS 2 | 1 |",
             "| dense | 3,",
             "| 10 publishers, 64 KiB payloads,",
-            "| 4 publishers, 900 KB payloads,");
+            "| 4 publishers, 900 KB payloads,",
+            "| Covey to NATS |");
 
     @ParameterizedTest
     @ValueSource(strings = {"README.md", "README.zh-CN.md"})
-    void showsTheMeasuredCpuTimes(String readme) throws IOException {
+    void showsTheMeasuredRatios(String readme) throws IOException {
         List<String> results = Files.readAllLines(ROOT.resolve("docs/reference/benchmarks.md"));
         List<String> measured = ROWS.stream()
                 .flatMap(row -> results.stream().filter(line -> line.startsWith(row)))
-                .flatMap(ReadmeBenchmarksTest::cpuTimes)
+                .flatMap(row -> ratios(row).limit(1))
                 .toList();
 
         assertThat(measured).hasSameSizeAs(ROWS);
-        assertThat(cpuTimes(Files.readString(ROOT.resolve(readme)))).containsExactlyElementsOf(measured);
+        assertThat(ratios(Files.readString(ROOT.resolve(readme)))).containsExactlyElementsOf(measured);
     }
 
-    private static Stream<String> cpuTimes(String text) {
-        return CPU_TIMES.matcher(text).results().map(MatchResult::group);
+    private static Stream<String> ratios(String text) {
+        return RATIO.matcher(text).results().map(MatchResult::group);
     }
 }
