@@ -313,6 +313,7 @@ public final class Formation implements Runnable {
         adoptTime();
         List<Long> earlier =
                 marks.get(PLAN) instanceof byte[] plan ? RecoveryPlan.read(plan).earlier() : List.of();
+        host.markFormed();
         status = "";
         formed.accept(earlier);
     }

@@ -78,6 +78,7 @@ public final class PartitionHost {
     private final ChunkExchange chunkExchange = new ChunkExchange(this);
     private final QueueSpill spill;
     private final BackupSnapshots snapshots;
+    private volatile boolean formed;
     private volatile long aheadMillis;
     private volatile long incarnation;
     private volatile LongUnaryOperator bucketTerm = NO_BUCKET_TERM;
@@ -412,9 +413,14 @@ public final class PartitionHost {
     void missing(int partition, @Nullable BucketHolder holder) {
         if (holder != null && holder.isDiscarded()) {
             discarded(partition);
-        } else {
+        } else if (formed) { // until then, buckets are still being created or recovered
             reportMissing(partition);
         }
+    }
+
+    /** Records that the cluster is formed, so that every partition should have a bucket. */
+    public void markFormed() {
+        formed = true;
     }
 
     /** Logs, at most every 30 s, that an owned partition has no bucket. */

@@ -3,6 +3,9 @@ package io.covey.cluster.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.hazelcast.core.LifecycleEvent;
 import io.covey.bucket.ApplyContext;
 import io.covey.bucket.Bucket;
@@ -23,6 +26,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.slf4j.LoggerFactory;
 
 /** The first formation of a cluster, which is the only one. */
 @Timeout(180)
@@ -77,6 +81,38 @@ class FormationTest {
         third.confirm(0, new Command.Tick());
         TestMember.atRest(members);
         assertThat(Replicas.of(members, 0, 0, Bucket::version).number()).isEqualTo(2);
+    }
+
+    @Test
+    void aMissingBucketIsAnErrorOnlyAfterFormation() {
+        Logger logger = (Logger) LoggerFactory.getLogger("io.covey.cluster.PartitionHost");
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        try {
+            GatewayResponse missing = new GatewayResponse.Unknown("bucket missing");
+            List<ClusterSettings> settings = TestMember.settings(2, 3, 1);
+            TestMember first = start(settings.get(0));
+            first.await(() -> first.owned.length == TestMember.PARTITIONS);
+            assertThat(first.answer(0, first.batch(0, new Command.Tick()), missing))
+                    .isEqualTo(missing);
+            assertThat(log.list).isEmpty();
+
+            start(settings.get(1)).awaitFormed();
+            first.awaitFormed();
+            TestMember.atRest(members);
+            first.node.buckets().map().delete(first.node.buckets().key(3));
+
+            assertThat(first.answer(3, first.batch(3, new Command.Tick()), missing))
+                    .isEqualTo(missing);
+            assertThat(log.list)
+                    .singleElement()
+                    .extracting(ILoggingEvent::getFormattedMessage)
+                    .asString()
+                    .contains("all replicas of a partition are offline", "partition=3");
+        } finally {
+            logger.detachAppender(log);
+        }
     }
 
     @Test
