@@ -562,6 +562,13 @@ public final class Connection {
         }
     }
 
+    /** Handles the result of {@link ConnectionEffects#confirmAcknowledgements}. */
+    public void acknowledgementsConfirmed(long nowMillis) {
+        if (phase == ConnectionPhase.CONNECTED) {
+            live().deliveries.acknowledgementsConfirmed(nowMillis);
+        }
+    }
+
     /** Handles a change in the socket's writability. Messages stay queued while it is not writable. */
     public void writable(boolean writable, long nowMillis) {
         this.writable = writable;

@@ -55,6 +55,7 @@ public class RecordingEffects implements ConnectionEffects, PacketOutput, Publis
     public final List<Request> unsubscribes = new ArrayList<>();
     public final List<Long> acknowledged = new ArrayList<>();
     public final List<Long> received = new ArrayList<>();
+    public int confirmationRequests;
     public final List<Long> fetches = new ArrayList<>();
     public final List<Long> wakes = new ArrayList<>();
     public final List<DropReason> dropped = new ArrayList<>();
@@ -173,6 +174,11 @@ public class RecordingEffects implements ConnectionEffects, PacketOutput, Publis
     @Override
     public void acknowledged(long sequence) {
         acknowledged.add(sequence);
+    }
+
+    @Override
+    public void confirmAcknowledgements() {
+        confirmationRequests++;
     }
 
     @Override

@@ -153,6 +153,11 @@ public final class ClientEffects implements ConnectionEffects, ClientName {
     }
 
     @Override
+    public void confirmAcknowledgements() {
+        receiver.queue.confirmAcknowledgements();
+    }
+
+    @Override
     public void reportOutcome(TrackedMessage message, String reason) {
         eventReports.outcome(client, new DeliveryOutcome(message, "", reason));
     }

@@ -92,6 +92,21 @@ final class SessionQueue implements QueueConsumer {
         }
     }
 
+    /** Notifies the connection when its acknowledgements are stored. An empty command follows them in the lane. */
+    void confirmAcknowledgements() {
+        flushAcknowledgements();
+        long[] none = {};
+        client.lane().submit(new Command.Acknowledge(client.clientId(), client.epoch(), none, none), true, result -> {
+            handed(result);
+            if (result instanceof Result.Dispatched && client.isOpen()) {
+                client.protocol().acknowledgementsConfirmed(clock.nowMillis());
+                subscriptions.canSendNow();
+                memberships.pump();
+                client.settle();
+            }
+        });
+    }
+
     private void acknowledged(long[] received, Result result) {
         if (!(result instanceof Result.Fenced)) {
             for (int i = 0; i < received.length && client.isOpen(); i++) {

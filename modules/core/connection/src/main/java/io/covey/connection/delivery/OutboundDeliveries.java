@@ -69,6 +69,11 @@ public final class OutboundDeliveries {
     /** The highest sequence that was sent or skipped. */
     private long lastSent;
 
+    /** Whether a persistent session's message has expired here, and the bucket may still have it. */
+    private boolean expiryUnconfirmed;
+
+    private boolean awaitsConfirmation;
+
     // The sequences that earlier connections may have sent, and whose messages the bucket has yet to dispatch again.
     private long parkedFrom;
     private long parkedBelow;
@@ -219,11 +224,12 @@ public final class OutboundDeliveries {
     /** Sends the next message of a persistent session, or queues it until the window has space. */
     void next(long sequence, Delivery delivery, long nowMillis) {
         window.add(sequence);
-        if (waiting() == 0 && unread == null && hasWindowSpace() && hasPacketId(sequence)) {
+        boolean mustCheck = unread != null || expiryUnconfirmed;
+        if (waiting() == 0 && !mustCheck && hasWindowSpace() && hasPacketId(sequence)) {
             send(sequence, delivery, false, nowMillis);
         } else {
             waitingMessages().add(new QueueEntry(sequence, delivery, QueueEntry.State.HANDED, false));
-            if (unread != null) {
+            if (mustCheck) {
                 sendWaiting(nowMillis);
             }
         }
@@ -354,7 +360,7 @@ public final class OutboundDeliveries {
         // [MQTT-4.9.0-2]
         // [MQTT-3.3.4-9]
         int used = lent == null ? window.inFlight() : inFlight() + lent.reservedPlaces();
-        return writable && used < receiveMaximum;
+        return writable && used < receiveMaximum && !awaitsConfirmation;
     }
 
     private boolean hasPacketId(long sequence) { // [MQTT-2.2.1-4]
@@ -373,6 +379,12 @@ public final class OutboundDeliveries {
                 && entries.size() > 0
                 && hasWindowSpace()
                 && hasPacketId(entries.first().sequence())) {
+            if (expiryUnconfirmed && !entries.first().message().isExpired(nowMillis)) {
+                // After a failover, the expired message would count as sent, and be resent after this one.
+                awaitsConfirmation = true; // [message ordering]
+                effects.confirmAcknowledgements();
+                break;
+            }
             if (unread != null && unread.mayContain(entries.first().message().topic())) {
                 sendUnread(entries.firstPosition(), nowMillis);
                 if (!writable) {
@@ -392,6 +404,13 @@ public final class OutboundDeliveries {
         if (unread != null) {
             sendUnread(sequencer == null ? Long.MAX_VALUE : sequencer.nextSequence(), nowMillis);
         }
+    }
+
+    /** Resumes sending, because the bucket has released the expired messages. */
+    public void acknowledgementsConfirmed(long nowMillis) {
+        expiryUnconfirmed = false;
+        awaitsConfirmation = false;
+        sendWaiting(nowMillis);
     }
 
     private void sendNumbered(Delivery delivery, long nowMillis) {
@@ -420,6 +439,7 @@ public final class OutboundDeliveries {
         // A message that was sent before is sent again, even if it has expired since [MQTT-4.3.3-7].
         String skipped = dup ? checks.skipReasonOfResent(delivery, lent) : skipReason(delivery, nowMillis);
         if (skipped != null) {
+            expiryUnconfirmed |= persistent && delivery.message().isExpired(nowMillis);
             done(sequence, skipped);
             return;
         }

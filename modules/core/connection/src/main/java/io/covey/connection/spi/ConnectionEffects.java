@@ -58,6 +58,9 @@ public interface ConnectionEffects {
     /** Like {@link #acknowledged}, with the reason of a tracked message's {@code DeliveryOutcome}. */
     void unacknowledged(long sequence, String reason);
 
+    /** Calls {@code Connection.acknowledgementsConfirmed} once the bucket has stored all earlier acknowledgements. */
+    void confirmAcknowledgements();
+
     /** Reports the outcome of a tracked message that no bucket has queued for this client. */
     void reportOutcome(TrackedMessage message, String reason);
 

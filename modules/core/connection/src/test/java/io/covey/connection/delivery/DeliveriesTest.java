@@ -489,10 +489,29 @@ class DeliveriesTest {
         client.hint(3, 1).passMillis(50);
 
         client.send(pubAck(2));
+        client.connection.acknowledgementsConfirmed(client.nowMillis);
 
         assertThat(client.topics()).containsExactly("t1", "t3");
         assertThat(client.effects.acknowledged).containsExactly(1L, 2L);
         assertThat(client.effects.dropped).containsOnlyOnce(DropReason.EXPIRED);
+    }
+
+    @Test // [message ordering]
+    void noMessageFollowsExpiredOnesUntilTheBucketHasReleasedThem() {
+        TestClient client = withWindow(10).persistent().connected();
+        for (int sequence = 1; sequence <= 2; sequence++) {
+            Delivery expired = new Delivery(client.expiring(2, "old", 0), QoS.EXACTLY_ONCE, false);
+            client.connection.hinted(sequence, expired, client.nowMillis);
+        }
+        assertThat(client.effects.acknowledged).containsExactly(1L, 2L);
+
+        client.hint(3, 2).hint(4, 1);
+        client.connection.writable(true, client.nowMillis);
+        assertThat(client.topics()).isEmpty();
+
+        client.connection.acknowledgementsConfirmed(client.nowMillis);
+        assertThat(client.hint(5, 1).topics()).containsExactly("t3", "t4", "t5");
+        assertThat(client.effects.confirmationRequests).isOne();
     }
 
     @Test
