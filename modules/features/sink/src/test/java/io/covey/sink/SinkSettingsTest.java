@@ -3,10 +3,7 @@ package io.covey.sink;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.ConfigurationLoader;
@@ -19,7 +16,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.slf4j.LoggerFactory;
 
 class SinkSettingsTest {
     private static final String REPUBLISH = "type=republish;topic=out;";
@@ -88,27 +84,18 @@ class SinkSettingsTest {
 
     @Test
     void aChangedNumberOfQueuesIsLoggedAsAPossibleReordering() {
-        Logger logger = (Logger) LoggerFactory.getLogger(Sinks.class);
-        ListAppender<ILoggingEvent> log = new ListAppender<>();
-        Level level = logger.getLevel();
-        log.start();
-        logger.setLevel(Level.WARN);
-        logger.addAppender(log);
-        try {
+        try (CapturedLog log = new CapturedLog(Sinks.class)) {
             Sinks sinks = running();
             sinks.configure(SinkSettings.all(republishing("qos=2")));
             sinks.configure(SinkSettings.all(republishing("queues=4")));
-        } finally {
-            logger.setLevel(level);
-            logger.detachAppender(log);
-        }
 
-        assertThat(log.list)
-                .map(ILoggingEvent::getFormattedMessage)
-                .filteredOn(line -> line.contains("overtake"))
-                .singleElement()
-                .asString()
-                .contains("sink=s before=16 now=4");
+            assertThat(log.events())
+                    .map(ILoggingEvent::getFormattedMessage)
+                    .filteredOn(line -> line.contains("overtake"))
+                    .singleElement()
+                    .asString()
+                    .contains("sink=s before=16 now=4");
+        }
     }
 
     private static Configuration republishing(String... keys) {
