@@ -300,7 +300,7 @@ public final class BucketState {
             case RANK_SLICE -> sliced.run((MaintenanceCommand.RankSlice) command, nowMillis);
             case READ_TENANTS -> tenants.read((MaintenanceCommand.ReadTenants) command);
             case TRIM_TENANT -> tenants.trim((MaintenanceCommand.TrimTenant) command, nowMillis);
-            case PURGE_TENANT_LETTERS -> tenants.purge((MaintenanceCommand.PurgeTenantLetters) command);
+            case PURGE_TENANT_LETTERS -> tenants.purge((MaintenanceCommand.PurgeTenantLetters) command, nowMillis);
             case DELETE_TENANT -> tenants.delete((MaintenanceCommand.DeleteTenant) command, nowMillis);
             case PIN_QUEUE -> spiller.pin((MaintenanceCommand.PinQueue) command, nowMillis);
         };

@@ -169,7 +169,7 @@ public final class RandomCommands {
             case 20 ->
                 tenantCommands++ % 2 == 0
                         ? new MaintenanceCommand.DeleteTenant("acme")
-                        : new MaintenanceCommand.PurgeTenantLetters("b", "acme", 9);
+                        : new MaintenanceCommand.PurgeTenantLetters("b", "acme", 9, false);
             case 16 -> new MaintenanceCommand.ListPendingSessions(shard());
             case 15 -> new MaintenanceCommand.IndexRetained();
             case 14 -> new MaintenanceCommand.ReadWills(random.nextInt(3), random.nextLong());

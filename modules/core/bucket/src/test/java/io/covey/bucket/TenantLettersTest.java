@@ -10,6 +10,7 @@ import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.publish.SinkQueues;
+import io.covey.bucket.tenant.RequeuedLetter;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.Namespace;
@@ -69,7 +70,9 @@ class TenantLettersTest {
     private void replaySome(Random random) {
         Result.SessionOpened opened = openForReplay(8);
         List<QueueEntry> entries = opened.entries();
-        assertThat(entries).map(entry -> describe(entry.message())).isEqualTo(model.subList(0, entries.size()));
+        assertThat(entries)
+                .map(entry -> describe(RequeuedLetter.unwrap(entry.message())))
+                .isEqualTo(model.subList(0, entries.size()));
         assertThat(TestBucket.sequences(entries))
                 .isEqualTo(LongStream.range(opened.nextSequence() - entries.size(), opened.nextSequence())
                         .boxed()
@@ -88,8 +91,8 @@ class TenantLettersTest {
             if (random.nextInt(4) == 0) {
                 bucket.spillAll(512);
             }
-            Result result =
-                    bucket.run(new MaintenanceCommand.PurgeTenantLetters(queue, tenant, 1 + random.nextInt(remaining)));
+            Result result = bucket.run(
+                    new MaintenanceCommand.PurgeTenantLetters(queue, tenant, 1 + random.nextInt(remaining), false));
             if (result instanceof Result.TenantLettersPurged step) {
                 assertThat(step.examined()).isPositive();
                 remaining -= step.examined();
@@ -109,6 +112,12 @@ class TenantLettersTest {
     private void load(String queue) {
         bucket.run(new MaintenanceCommand.PinQueue(queue));
         bucket.loadAll();
+    }
+
+    private List<Message> read(String queue) {
+        load(queue);
+        Result.QueueContents contents = bucket.run(new MaintenanceCommand.ReadQueue(queue, false, 1_000));
+        return contents.first().stream().map(entry -> entry.message()).toList();
     }
 
     @ParameterizedTest
@@ -134,12 +143,54 @@ class TenantLettersTest {
                 }
                 purge(queue, TENANTS.get(random.nextInt(3)), random);
                 bucket.restart();
-                load(queue);
-                assertThat(bucket.<Result.QueueContents>run(new MaintenanceCommand.ReadQueue(queue, false, 1_000))
-                                .first())
+                assertThat(read(queue))
                         .as("seed %d", seed)
-                        .map(entry -> describe(entry.message()))
+                        .map(TenantLettersTest::describe)
                         .isEqualTo(model);
+            }
+        }
+    }
+
+    /** Runs one step of a purge that restamps, and applies it to the model. */
+    private void purgePartly(String tenant, int max) {
+        load(OF_SINK);
+        Result.TenantLettersPurged step =
+                bucket.run(new MaintenanceCommand.PurgeTenantLetters(OF_SINK, tenant, max, true));
+        for (int i = 0; i < step.examined(); i++) {
+            String letter = model.remove(0);
+            if (!Namespace.tenantOf(letter).equals(tenant)) {
+                model.add(letter);
+            }
+        }
+    }
+
+    @Test
+    void interruptedPurgesKeepThePublishTimesAscendingAndTheFailureTimesUnchanged() {
+        for (int seed = 0; seed < 10; seed++) {
+            Random random = new Random(seed);
+            bucket = new TestBucket();
+            model.clear();
+            for (int round = 0; round < 10; round++) {
+                for (int i = random.nextInt(10); i >= 0; i--) {
+                    bucket.advanceSeconds(10); // a pin ends
+                    append(OF_SINK, TENANTS.get(random.nextInt(TENANTS.size())), round + "-" + i);
+                }
+                if (random.nextInt(3) == 0) {
+                    replaySome(random);
+                }
+                if (random.nextBoolean()) {
+                    bucket.spillAll(512);
+                }
+                purgePartly(TENANTS.get(random.nextInt(3)), random.nextInt(model.size() + 1));
+                bucket.restart();
+                List<Message> stored = read(OF_SINK);
+                assertThat(stored)
+                        .as("seed %d", seed)
+                        .map(letter -> describe(RequeuedLetter.unwrap(letter)))
+                        .isEqualTo(model);
+                assertThat(stored.stream().map(Message::publishedAtMillis).toList())
+                        .as("seed %d", seed)
+                        .isSorted();
             }
         }
     }
@@ -148,7 +199,7 @@ class TenantLettersTest {
     void aPurgeReportsWhatIsLeftAndWaitsForAReplay() {
         append(OF_SINK, "acme", "1");
         append(OF_SINK, "acme", "2");
-        Command purge = new MaintenanceCommand.PurgeTenantLetters(OF_SINK, "acme", 1);
+        Command purge = new MaintenanceCommand.PurgeTenantLetters(OF_SINK, "acme", 1, false);
         assertThat(bucket.<Result>run(purge)).isEqualTo(new Result.TenantLettersPurged(1, 1, 1));
         openForReplay(1);
         assertThat(bucket.<Result>run(purge)).isEqualTo(EmptyResults.FENCED);

@@ -6,6 +6,8 @@ import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionSelection;
 import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.GroupDeclaration;
+import io.covey.bucket.model.SessionKind;
 import io.covey.protocol.Message;
 import java.time.Duration;
 import java.util.List;
@@ -119,7 +121,7 @@ public final class DeadLetterQueue {
     }
 
     private CompletableFuture<TenantPurge> continuePurge(String tenant, TenantPurge before, long deadlineNanos) {
-        return command(new MaintenanceCommand.PurgeTenantLetters(id, tenant, before.remaining))
+        return command(new MaintenanceCommand.PurgeTenantLetters(id, tenant, before.remaining, isReplayedByTime()))
                 .thenCompose(result -> {
                     if (!(result instanceof Result.TenantLettersPurged step)) {
                         throw new DeadLetterException(
@@ -133,6 +135,11 @@ public final class DeadLetterQueue {
                             ? CompletableFuture.completedFuture(now)
                             : continuePurge(tenant, now, deadlineNanos);
                 });
+    }
+
+    /** Returns whether a replay numbers the letters by their times, as that of a sink does. */
+    private boolean isReplayedByTime() {
+        return SessionKind.of(id) == SessionKind.SINK_QUEUE && GroupDeclaration.groupOfDeadLetters(id) == null;
     }
 
     private long purged(Result.SessionDescription before, Result.@Nullable SessionDescription after) {

@@ -1,5 +1,6 @@
 package io.covey.sink;
 
+import io.covey.bucket.tenant.RequeuedLetter;
 import io.covey.deadletter.DeadLetter;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -8,6 +9,7 @@ import io.covey.targets.SinkRecord;
 
 /** Encodes and decodes the dead letters of sinks. */
 final class SinkLetters {
+    /** The next free version is 3, because {@link RequeuedLetter} uses 2. */
     private static final int VERSION = 1;
 
     private SinkLetters() {}
@@ -25,7 +27,8 @@ final class SinkLetters {
     }
 
     /** Returns the entry that {@link #wrap} was called with, or the letter itself if its format is unknown. */
-    static Message unwrap(Message letter) {
+    static Message unwrap(Message stored) {
+        Message letter = RequeuedLetter.unwrap(stored);
         ByteReader in = new ByteReader(letter.payload());
         if (in.u8() != VERSION) {
             return letter;
@@ -34,7 +37,8 @@ final class SinkLetters {
         return QueuedRow.withPayload(letter, in.raw(in.remaining()));
     }
 
-    static DeadLetter ofSink(Message letter) {
+    static DeadLetter ofSink(Message stored) {
+        Message letter = RequeuedLetter.unwrap(stored);
         ByteReader in = new ByteReader(letter.payload());
         String reason = in.u8() == VERSION ? in.string() : "the dead letter has an unknown format version";
         return ofEntry(letter.publishedAtMillis(), reason, unwrap(letter));

@@ -130,6 +130,18 @@ class RuleRouterTest {
     }
 
     @Test
+    void aRequeuedLetterKeepsTheTimeOfItsFailure() {
+        String entry = "0101630701017201007b7d";
+        Message stored = QueuedRow.withPayload(
+                new Message("a/b", new byte[0], QoS.AT_LEAST_ONCE, false, Properties.EMPTY, 0, Message.NEVER),
+                HexFormat.of().parseHex("020000000000000009" + "01026e6f" + entry));
+        assertThat(SinkLetters.ofSink(stored).failedAtMillis()).isEqualTo(9);
+        assertThat(SinkLetters.ofSink(stored).reason()).isEqualTo("no");
+        assertThat(SinkLetters.unwrap(stored).payload())
+                .isEqualTo(HexFormat.of().parseHex(entry));
+    }
+
+    @Test
     void theStoredFormatsStayReadable() {
         Message stored = QueuedRow.withPayload(
                 new Message("a/b", new byte[0], QoS.AT_LEAST_ONCE, false, Properties.EMPTY, 0, Message.NEVER),

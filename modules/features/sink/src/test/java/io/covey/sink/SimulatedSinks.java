@@ -74,6 +74,7 @@ final class SimulatedSinks implements SimulationAddOn {
         private final SimulatedTarget target;
         private final Map<String, SinkPort.Republished> newestRelayed = new HashMap<>();
         private boolean repaired;
+        private boolean requeued;
         private CompletableFuture<?> replay = CompletableFuture.completedFuture(0L);
 
         Checked(World world, String name, List<String> filters, Kind kind) {
@@ -302,6 +303,10 @@ final class SimulatedSinks implements SimulationAddOn {
             });
         } else if (sink.kind == Kind.RULE_REPAIRED && beforeRepair == null) {
             sink.replay = deadLetters(sink.name).replay(100).thenAccept(result -> beforeRepair = result);
+        } else if (sink.kind == Kind.EXACTLY_ONCE && !sink.requeued) {
+            // An interrupted purge of a tenant leaves the older letters behind the newer ones.
+            sink.requeued = true;
+            sink.replay = deadLetters(sink.name).purgeTenant("unused", backlog.deadLetters() / 2);
         } else {
             sink.target.repair();
             sink.repaired = true;

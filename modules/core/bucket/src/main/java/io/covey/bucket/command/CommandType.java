@@ -119,6 +119,9 @@ public enum CommandType {
     /** The tag of a {@link #STORE_RETAINED} command whose rejection may delete the old value. */
     public static final int STORE_OR_DELETE_TAG = 120;
 
+    /** The tag of a {@link #PURGE_TENANT_LETTERS} command that gives the moved letters the current time. */
+    public static final int PURGE_AND_RESTAMP_TAG = 126;
+
     private static final @Nullable CommandType[] BY_TAG = new CommandType[256];
 
     static {
@@ -133,6 +136,7 @@ public enum CommandType {
         register(JOIN_WITH_POLICY_TAG, JOIN);
         register(STORE_AT_QUOTA_TAG, STORE_RETAINED);
         register(STORE_OR_DELETE_TAG, STORE_RETAINED);
+        register(PURGE_AND_RESTAMP_TAG, PURGE_TENANT_LETTERS);
         register(ORDERED_TRANSFER_TAG, TRANSFER_TO_SESSION);
         register(PROGRESS_WITH_EPOCH_TAG, REPORT_PROGRESS);
     }
@@ -254,7 +258,7 @@ public enum CommandType {
             case RANK_SLICE -> MaintenanceCommand.RankSlice.read(in);
             case READ_TENANTS -> MaintenanceCommand.ReadTenants.read(in);
             case TRIM_TENANT -> MaintenanceCommand.TrimTenant.read(in);
-            case PURGE_TENANT_LETTERS -> MaintenanceCommand.PurgeTenantLetters.read(in);
+            case PURGE_TENANT_LETTERS -> MaintenanceCommand.PurgeTenantLetters.read(in, tag);
             case DELETE_TENANT -> MaintenanceCommand.DeleteTenant.read(in);
         };
     }

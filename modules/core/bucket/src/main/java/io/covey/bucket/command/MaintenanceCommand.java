@@ -634,11 +634,18 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
      * Examines up to {@code max} of the oldest dead letters: deletes those on a tenant's topics, and moves the others to
      * the end of the queue. The work per command is bounded. Returns {@link Result.TenantLettersPurged},
      * {@link Result.QueueOnDisk}, or {@link Result.Fenced} during a replay.
+     *
+     * @param restamps whether a moved letter becomes a {@code RequeuedLetter}, which only the readers of sinks decode
      */
-    record PurgeTenantLetters(String queue, String tenant, long max) implements MaintenanceCommand {
+    record PurgeTenantLetters(String queue, String tenant, long max, boolean restamps) implements MaintenanceCommand {
         @Override
         public CommandType type() {
             return CommandType.PURGE_TENANT_LETTERS;
+        }
+
+        @Override
+        public int tag() {
+            return restamps ? CommandType.PURGE_AND_RESTAMP_TAG : type().tag();
         }
 
         @Override
@@ -651,8 +658,9 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
             out.string(queue).string(tenant).varLong(max);
         }
 
-        static PurgeTenantLetters read(ByteReader in) {
-            return new PurgeTenantLetters(in.string(), in.string(), in.varLong());
+        static PurgeTenantLetters read(ByteReader in, int tag) {
+            return new PurgeTenantLetters(
+                    in.string(), in.string(), in.varLong(), tag == CommandType.PURGE_AND_RESTAMP_TAG);
         }
     }
 

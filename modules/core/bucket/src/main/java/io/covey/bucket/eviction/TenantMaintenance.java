@@ -10,6 +10,7 @@ import io.covey.bucket.delayed.DelayedStore;
 import io.covey.bucket.group.GroupBacklog;
 import io.covey.bucket.group.GroupTable;
 import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.memory.TenantLedger;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.FormatVersion;
@@ -24,6 +25,7 @@ import io.covey.bucket.session.SessionState;
 import io.covey.bucket.session.SessionStore;
 import io.covey.bucket.session.SessionTable;
 import io.covey.bucket.tenant.FairShare;
+import io.covey.bucket.tenant.RequeuedLetter;
 import io.covey.bucket.tenant.SharedBacklog;
 import io.covey.bucket.tenant.TenantSizes;
 import io.covey.protocol.topic.Namespace;
@@ -199,7 +201,7 @@ public final class TenantMaintenance {
         return new Result.SessionsDeleted(deleted, ledger.has(delete.tenant()));
     }
 
-    public Result purge(MaintenanceCommand.PurgeTenantLetters purge) {
+    public Result purge(MaintenanceCommand.PurgeTenantLetters purge, long nowMillis) {
         SessionState session = sessions.find(purge.queue());
         DurableState durable = session == null ? null : session.durable();
         if (session == null
@@ -211,7 +213,11 @@ public final class TenantMaintenance {
             return EmptyResults.FENCED;
         }
         QueueRotation rotation = new QueueRotation(
-                durable.queue(), letter -> Namespace.tenantOf(letter.topic()).equals(purge.tenant()));
+                durable.queue(),
+                letter -> Namespace.tenantOf(letter.topic()).equals(purge.tenant()),
+                held -> purge.restamps()
+                        ? new RefCountedMessage(RequeuedLetter.wrap(held.message(), nowMillis))
+                        : held);
         rotation.run(purge.max());
         sessions.reschedule(session);
         if (rotation.examined() == 0 && purge.max() > 0 && durable.queue().messages() > 0) {

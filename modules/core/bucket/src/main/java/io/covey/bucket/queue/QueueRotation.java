@@ -1,5 +1,6 @@
 package io.covey.bucket.queue;
 
+import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.protocol.Message;
@@ -7,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * Deletes messages anywhere in a queue without a consumer. Only the front of a queue on disk can be removed, so the
@@ -18,13 +20,16 @@ public final class QueueRotation {
 
     private final DeliveryQueue queue;
     private final Predicate<Message> unwanted;
+    private final UnaryOperator<RefCountedMessage> requeued;
     private int examined;
     private int deleted;
     private long bytes;
 
-    public QueueRotation(DeliveryQueue queue, Predicate<Message> unwanted) {
+    /** @param requeued returns what is appended in place of a message that is kept */
+    public QueueRotation(DeliveryQueue queue, Predicate<Message> unwanted, UnaryOperator<RefCountedMessage> requeued) {
         this.queue = queue;
         this.unwanted = unwanted;
+        this.requeued = requeued;
     }
 
     /** Examines up to {@code max} of the oldest messages. Stops at a bounded amount, and at a message on disk. */
@@ -51,7 +56,8 @@ public final class QueueRotation {
             deleted++;
             queue.outcomes().record(entry, DropReport.Cause.DELETED.reason(), false);
         } else {
-            queue.add(new QueuedMessage(entry.held(), entry.qos(), entry.retain(), entry.subscriptionIds()), 0);
+            RefCountedMessage held = requeued.apply(entry.held());
+            queue.add(new QueuedMessage(held, entry.qos(), entry.retain(), entry.subscriptionIds()), 0);
         }
         queue.discard(entry);
     }

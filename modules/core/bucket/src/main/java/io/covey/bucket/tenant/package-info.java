@@ -1,4 +1,4 @@
-/** The usage of tenants, and their fair shares of a limit. */
+/** The usage of tenants, their fair shares of a limit, and the dead letters that their purges move. */
 @NullMarked
 package io.covey.bucket.tenant;
 

@@ -195,7 +195,8 @@ final class CommandSamples extends Samples<Command> {
         add(new MaintenanceCommand.IndexRetained());
         add(new MaintenanceCommand.TrimTenant("acme", 301, 302));
         add(new MaintenanceCommand.DeleteTenant("acme"));
-        add(new MaintenanceCommand.PurgeTenantLetters("queue", "acme", 301));
+        add(new MaintenanceCommand.PurgeTenantLetters("queue", "acme", 301, false));
+        add("restamps", new MaintenanceCommand.PurgeTenantLetters("queue", "acme", 301, true));
     }
 
     private void queries() {
