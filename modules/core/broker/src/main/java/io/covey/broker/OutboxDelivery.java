@@ -2,6 +2,7 @@ package io.covey.broker;
 
 import io.covey.broker.delayed.DelayedPublisher;
 import io.covey.broker.delivery.HintRouter;
+import io.covey.broker.delivery.MoveDelivery;
 import io.covey.broker.event.EventPublisher;
 import io.covey.broker.lane.Lane;
 import io.covey.broker.lane.Lanes;
@@ -37,6 +38,7 @@ final class OutboxDelivery {
     private final NodeState state;
     private final Lanes lanes;
     private final HintRouter hints;
+    private final MoveDelivery moves;
     private final LegacyGroups legacy;
     private final WillDelivery wills;
     private final DelayedPublisher delayed;
@@ -57,6 +59,7 @@ final class OutboxDelivery {
             NodeState state,
             Lanes lanes,
             HintRouter hints,
+            MoveDelivery moves,
             LegacyGroups legacy,
             WillDelivery wills,
             DelayedPublisher delayed,
@@ -65,6 +68,7 @@ final class OutboxDelivery {
         this.state = state;
         this.lanes = lanes;
         this.hints = hints;
+        this.moves = moves;
         this.legacy = legacy;
         this.wills = wills;
         this.delayed = delayed;
@@ -128,6 +132,8 @@ final class OutboxDelivery {
             delayed.publish(origin, due, () -> done(key, true));
         } else if (entry.effect() instanceof OutboxEffect.PublishEvents page) {
             eventPages.publish(partition, entry.number(), page, () -> done(key, true), () -> leave(key));
+        } else if (entry.effect() instanceof OutboxEffect.MoveMessages) {
+            moves.deliver(entry, status -> loop.atEndOfTurn(() -> finished(key, work)));
         }
     }
 

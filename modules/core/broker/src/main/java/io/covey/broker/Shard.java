@@ -10,6 +10,7 @@ import io.covey.broker.delivery.DeliveryProgress;
 import io.covey.broker.delivery.HintRouter;
 import io.covey.broker.delivery.Hints;
 import io.covey.broker.delivery.LocalDelivery;
+import io.covey.broker.delivery.MoveDelivery;
 import io.covey.broker.delivery.PublishDeduplicator;
 import io.covey.broker.delivery.QueueLoads;
 import io.covey.broker.delivery.Receiver;
@@ -278,6 +279,7 @@ final class Shard implements ShardLifecycle {
                 state,
                 lanes,
                 hints,
+                new MoveDelivery(lanes, loads),
                 legacy,
                 new WillDelivery(wills, willQueues, dispatchedWills),
                 delayedPublisher,
@@ -414,7 +416,7 @@ final class Shard implements ShardLifecycle {
     }
 
     OperatorChanges changes() {
-        return new OperatorChanges(loop, status, limits, lanes, retainedReads, hints, clients(), tenants);
+        return new OperatorChanges(loop, status, limits, lanes, retainedReads, hints, loads, clients(), tenants);
     }
 
     private BucketQueries queries() {

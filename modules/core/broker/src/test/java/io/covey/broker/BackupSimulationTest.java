@@ -79,6 +79,9 @@ class BackupSimulationTest {
         if (format < FormatVersion.DECLARED_GROUPS) {
             effects.remove(OutboxEffect.StoreDeadLetter.class);
         }
+        if (format < FormatVersion.OUTBOX_MOVES) {
+            effects.remove(OutboxEffect.MoveMessages.class);
+        }
         assertThat(inTransit).isEqualTo(effects);
     }
 
@@ -121,6 +124,11 @@ class BackupSimulationTest {
             this.pauses = pauses;
             publisher = client().connect("publisher-" + seed, true, 0);
             consumer("reader", EXPIRY_SECONDS).subscribe("plain", QoS.EXACTLY_ONCE);
+            if (format >= FormatVersion.OUTBOX_MOVES) {
+                TestClient replaced = client().connect("replaced", false, EXPIRY_SECONDS);
+                replaced.subscribe("moved", QoS.EXACTLY_ONCE);
+                replaced.disconnect();
+            }
             consumer("monitor", EXPIRY_SECONDS).subscribe("$events/client_disconnected", QoS.AT_LEAST_ONCE);
             WORKERS.forEach(
                     id -> consumer(id, EXPIRY_SECONDS).subscribe("$share/g" + seed + "/jobs", QoS.EXACTLY_ONCE));
@@ -184,6 +192,11 @@ class BackupSimulationTest {
                 }
                 if (cluster.buckets.format >= FormatVersion.DECLARED_GROUPS) {
                     rejectJobs();
+                }
+                if (cluster.buckets.format >= FormatVersion.OUTBOX_MOVES) {
+                    String payload = "moved " + published.size();
+                    published.put(publisher.publish("moved", payload, QoS.EXACTLY_ONCE), payload);
+                    nodes.get(step % 2).node.moveQueue("replaced", "reader", outcome -> {});
                 }
                 TestClient device = devices.remove("device-" + random.nextInt(100));
                 if (device != null) {
@@ -256,7 +269,7 @@ class BackupSimulationTest {
             snapshots.values().forEach(this::recordOutbox);
             TestCluster.TestNode node = restored.startRestored(3);
             Map<String, TestClient> clients = new LinkedHashMap<>();
-            for (String id : Stream.concat(WORKERS.stream(), Stream.of("reader", "monitor"))
+            for (String id : Stream.concat(WORKERS.stream(), Stream.of("reader", "replaced", "monitor"))
                     .toList()) {
                 TestClient client = node.client();
                 client.receiveMaximum = 1;

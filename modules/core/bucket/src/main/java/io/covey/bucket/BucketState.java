@@ -33,6 +33,7 @@ import io.covey.bucket.legacy.Format8Groups;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.move.QueueMoves;
 import io.covey.bucket.outbox.Outbox;
 import io.covey.bucket.publish.MessageQueues;
 import io.covey.bucket.publish.ReceiptReaders;
@@ -90,6 +91,7 @@ public final class BucketState {
     private final OfflineQueueEviction eviction;
     private final SessionMaintenance maintenance;
     private final OperatorQueries queries;
+    private final QueueMoves moves;
     private final RankedSearch ranked;
     private final SlicedSearch sliced;
     private final QueueSpiller spiller;
@@ -130,6 +132,7 @@ public final class BucketState {
         memoryAccount.setEviction(eviction::free);
         maintenance = new SessionMaintenance(memoryAccount, sessions, eviction);
         queries = new OperatorQueries(sessions);
+        moves = new QueueMoves(memoryAccount, spillIndex, sessions, outbox, appendOrigins);
         delayed = new DelayedStore(memoryAccount, outbox, appendOrigins);
         sliced = new SlicedSearch(sessions, maintenance, retained, delayed);
         ranked = new RankedSearch(sessions, maintenance, index, groups, retained, sliced);
@@ -294,6 +297,9 @@ public final class BucketState {
             case FIND_SESSIONS -> ranked.find((MaintenanceCommand.FindSessions) command, nowMillis);
             case READ_QUEUE -> queries.read((MaintenanceCommand.ReadQueue) command);
             case PURGE_QUEUE -> queries.remove((MaintenanceCommand.PurgeQueue) command);
+            case START_MOVE -> moves.start((MaintenanceCommand.StartMove) command, nowMillis);
+            case APPEND_MOVED -> moves.append((MaintenanceCommand.AppendMoved) command, nowMillis);
+            case FINISH_MOVE -> moves.finish((MaintenanceCommand.FinishMove) command, nowMillis);
             case FIND_RETAINED -> retained.read((MaintenanceCommand.FindRetained) command, nowMillis);
             case LOAD_SPILLED -> spiller.load((MaintenanceCommand.LoadSpilled) command, nowMillis);
             case RANK -> ranked.run((MaintenanceCommand.Rank) command, nowMillis);

@@ -1,5 +1,6 @@
 package io.covey.bucket;
 
+import io.covey.bucket.chunk.SpilledEntry;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.MaintenanceCommand;
@@ -208,6 +209,20 @@ public final class RandomCommands {
                         List.of(new Command.ReadRetained(filter(), ""), new Command.ReadRetained(filter(), "a")));
             case 6 -> new MaintenanceCommand.PurgeQueue("b", random.nextBoolean() ? List.of() : List.of(1L, -2L));
             default -> new MaintenanceCommand.DeleteSessions(selection);
+        };
+    }
+
+    /** A command of a move, which the model does not know. It needs {@code FormatVersion.OUTBOX_MOVES}. */
+    public Command move(long nowMillis) {
+        String clientId = CLIENTS[random.nextInt(CLIENTS.length)];
+        return switch (random.nextInt(3)) {
+            case 0 -> new MaintenanceCommand.StartMove(clientId, "c0", 1 + random.nextInt(9), random.nextBoolean());
+            case 1 ->
+                new MaintenanceCommand.AppendMoved(
+                        clientId,
+                        List.of(new SpilledEntry(message(nowMillis, 1), 1, new int[0], 0)),
+                        DeduplicationId.ofMove(0, 1 + random.nextInt(50), 1));
+            default -> new MaintenanceCommand.FinishMove(1 + random.nextInt(20), random.nextBoolean());
         };
     }
 

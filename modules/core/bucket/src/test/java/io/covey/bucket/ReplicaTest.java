@@ -160,6 +160,9 @@ class ReplicaTest {
         if (format >= FormatVersion.PREPARED_SESSIONS && random.nextInt(10) == 0) {
             list.add(commands.prepare());
         }
+        if (format >= FormatVersion.OUTBOX_MOVES && random.nextInt(10) == 0) {
+            list.add(commands.move(now));
+        }
         sender.sequence++;
         return new Batch(sender.address, sender.sequence, now, list);
     }

@@ -32,10 +32,14 @@ public final class QueueLoads {
             return;
         }
         lanes.lane(partition).submit(load, true, result -> {
-            for (Result.QueuesLoaded.Consumer consumer : ((Result.QueuesLoaded) result).consumers()) {
-                link.send(consumer.shard(), new ShardMessage.QueueLoaded(consumer.clientId(), consumer.epoch()));
-            }
+            notifyConsumers((Result.QueuesLoaded) result);
             confirmed.run();
         });
+    }
+
+    void notifyConsumers(Result.QueuesLoaded loaded) {
+        for (Result.QueuesLoaded.Consumer consumer : loaded.consumers()) {
+            link.send(consumer.shard(), new ShardMessage.QueueLoaded(consumer.clientId(), consumer.epoch()));
+        }
     }
 }

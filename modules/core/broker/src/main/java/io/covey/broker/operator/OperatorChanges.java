@@ -1,11 +1,15 @@
 package io.covey.broker.operator;
 
 import io.covey.broker.delivery.HintRouter;
+import io.covey.broker.delivery.MoveDelivery;
+import io.covey.broker.delivery.QueueLoads;
 import io.covey.broker.lane.Lanes;
 import io.covey.broker.retained.RetainedReads;
 import io.covey.broker.runtime.ShardLimits;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.tenant.ShardTenants;
+import io.covey.bucket.command.MaintenanceCommand;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.connection.subscribe.SubscriptionChange;
 import io.covey.control.EventLoop;
 import io.covey.protocol.ReasonCode;
@@ -22,6 +26,7 @@ public final class OperatorChanges {
     private final Lanes lanes;
     private final RetainedReads retainedReads;
     private final HintRouter hints;
+    private final MoveDelivery moves;
     private final ClientSearch clients;
     private final ShardTenants tenants;
 
@@ -32,6 +37,7 @@ public final class OperatorChanges {
             Lanes lanes,
             RetainedReads retainedReads,
             HintRouter hints,
+            QueueLoads loads,
             ClientSearch clients,
             ShardTenants tenants) {
         this.loop = loop;
@@ -40,6 +46,7 @@ public final class OperatorChanges {
         this.lanes = lanes;
         this.retainedReads = retainedReads;
         this.hints = hints;
+        this.moves = new MoveDelivery(lanes, loads);
         this.clients = clients;
         this.tenants = tenants;
     }
@@ -64,7 +71,20 @@ public final class OperatorChanges {
 
     /** Moves at most {@code max} of one session's queued messages to another session. */
     public void moveQueue(String from, String to, int max, Consumer<QueueMove.Outcome> done) {
-        new QueueMove(clients, limits, hints, from, to, max, done).begin();
+        if (hasOutboxMoves()) {
+            move(new MaintenanceCommand.StartMove(from, to, max, false), done);
+        } else {
+            new Format13Move(clients, limits, hints, from, to, max, done).begin();
+        }
+    }
+
+    boolean hasOutboxMoves() {
+        return status.hasFormat(FormatVersion.OUTBOX_MOVES);
+    }
+
+    /** Runs a {@link QueueMove}. Needs {@link #hasOutboxMoves}. */
+    void move(MaintenanceCommand.StartMove request, Consumer<QueueMove.Outcome> done) {
+        new QueueMove(loop, clients, moves, request, done).begin();
     }
 
     /** Moves an offline session into a tenant, and reports why that failed, or the empty string. */

@@ -1,195 +1,129 @@
 package io.covey.broker.operator;
 
-import io.covey.broker.delivery.HintRouter;
-import io.covey.broker.runtime.ShardLimits;
+import io.covey.broker.delivery.MoveDelivery;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
+import io.covey.bucket.command.OutboxEffect;
+import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.Result.SessionDescription;
-import io.covey.bucket.model.QueueEntry;
-import io.covey.protocol.Message;
-import io.covey.protocol.topic.Namespace;
-import io.covey.routing.ShardAddress;
-import java.util.ArrayList;
-import java.util.List;
+import io.covey.control.EventLoop;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves one session's queued messages to the end of another session's queue, in chunks. A chunk is removed only after
- * the target has it, so a node failure loses nothing but may leave one chunk in both queues. Confined to the shard's
- * event loop.
+ * Moves one session's queued messages to the end of another session's queue, in steps. Each step is an entry in the
+ * source's outbox, which any node can complete, so retried and concurrent moves append each message once
+ * [exactly once]. Confined to the shard's event loop.
  */
 public final class QueueMove {
-    /** The maximum number of messages in a chunk. */
-    private static final int PART_MAX = 200;
-
-    /** The retry limit for a chunk. A retry is needed when the target client connects during the move. */
-    private static final int ATTEMPTS_MAX = 20;
+    /** The maximum number of messages in a step. */
+    private static final int STEP_MAX = 200;
 
     private static final String TIMED_OUT = "a partition did not respond in time";
-    private static final int[] NO_IDS = {};
 
+    private final EventLoop loop;
     private final ClientSearch clients;
-    private final ShardLimits limits;
-    private final HintRouter hints;
-    private final String from;
-    private final String to;
-    private final int max;
+    private final MoveDelivery delivery;
+    private final MaintenanceCommand.StartMove request;
     private final Consumer<Outcome> done;
+    private int stepMax = STEP_MAX;
     private int moved;
-    private int left = -1;
-    private int tries;
+    private int wanted;
+    private boolean reported;
 
     /**
      * The result of a move.
      *
-     * @param messages how many were moved
+     * @param messages how many were moved. After a timeout, one more step may complete
      * @param failure why the rest were not, or the empty string
      */
     public record Outcome(int messages, String failure) {}
 
+    /** @param request the whole move, which is split into commands of one step each */
     QueueMove(
+            EventLoop loop,
             ClientSearch clients,
-            ShardLimits limits,
-            HintRouter hints,
-            String from,
-            String to,
-            int max,
+            MoveDelivery delivery,
+            MaintenanceCommand.StartMove request,
             Consumer<Outcome> done) {
+        this.loop = loop;
         this.clients = clients;
-        this.limits = limits;
-        this.hints = hints;
-        this.from = from;
-        this.to = to;
-        this.max = max;
+        this.delivery = delivery;
+        this.request = request;
         this.done = done;
+        this.wanted = request.max();
     }
 
     void begin() {
-        ask(to, new Command.DescribeSession(to), result -> {
-            SessionDescription target = ((Result.SessionDescribed) result).session();
+        describeTarget(target -> {
             if (target == null) {
-                report("no session exists for client id '" + to + "'");
+                report("no session exists for client id '" + request.to() + "'");
             } else {
-                read(target);
+                startStep();
             }
         });
     }
 
-    private void read(SessionDescription target) {
-        int room = limits.queueLimits().messagesMax() - target.queue().messages();
-        if (room <= 0 || target.queue().bytes() >= limits.queueLimits().bytesMax()) {
-            reportFull();
+    private void startStep() {
+        if (moved >= wanted) {
+            report("");
             return;
         }
-        ask(from, new MaintenanceCommand.ReadQueue(from, true, Math.min(PART_MAX, room)), result -> {
-            Result.QueueContents queue = (Result.QueueContents) result;
-            left = left < 0 ? Math.min(max, queue.messages()) : left; // later arrivals are not moved
-            if (!queue.present()) {
-                report("no session exists for client id '" + from + "'");
-            } else if (left <= 0 || queue.first().isEmpty()) {
-                report("");
-            } else {
-                append(target, fitting(queue.first(), target));
+        int max = Math.min(stepMax, wanted - moved);
+        send(
+                request.from(),
+                new MaintenanceCommand.StartMove(request.from(), request.to(), max, request.withInFlight()),
+                result -> started((Result.MoveStarted) result));
+    }
+
+    private void started(Result.MoveStarted step) {
+        OutboxEntry entry = step.entry();
+        if (entry == null) {
+            report(step.present() ? "" : "no session exists for client id '" + request.from() + "'");
+        } else if (step.resumed()) {
+            deliver(entry, status -> startStep()); // its messages count for the move that took them
+        } else {
+            wanted = Math.min(wanted, moved + step.messages()); // later arrivals are not moved
+            int messages =
+                    ((OutboxEffect.MoveMessages) entry.effect()).entries().size();
+            deliver(entry, status -> finished(status, messages));
+        }
+    }
+
+    private void deliver(OutboxEntry entry, Consumer<MoveDelivery.Status> next) {
+        EventLoop.Cancellable timeout = loop.schedule(2_000L * ClientSearch.MILLIS_MAX, () -> report(TIMED_OUT));
+        delivery.deliver(entry, status -> {
+            timeout.cancel();
+            if (!reported) {
+                next.accept(status);
             }
         });
     }
 
-    /** Returns as many of these messages as fit the byte limit of the target's queue. */
-    private List<QueueEntry> fitting(List<QueueEntry> entries, SessionDescription target) {
-        long room = limits.queueLimits().bytesMax() - target.queue().bytes();
-        List<QueueEntry> fitting = new ArrayList<>();
-        for (QueueEntry entry : entries) {
-            room -= entry.message().sizeBytes() + Command.BYTES;
-            if (room < 0 || fitting.size() == left) {
-                break;
-            }
-            fitting.add(entry);
-        }
-        return fitting;
-    }
-
-    private void append(SessionDescription target, List<QueueEntry> entries) {
-        if (entries.isEmpty()) {
-            reportFull();
-            return;
-        }
-        List<Command.EnqueueRetained.Item> items = entries.stream()
-                .map(entry -> new Command.EnqueueRetained.Item(
-                        inTarget(entry.message()), entry.qos(), entry.delivery().retain(), NO_IDS))
-                .toList();
-        ask(to, new Command.EnqueueRetained(to, target.epoch(), items), result -> {
-            if (result instanceof Result.Dispatched handed) {
-                tries = 0;
-                send(target, handed);
-                check(target, entries);
-            } else if (++tries < ATTEMPTS_MAX && !isTransient(target)) {
-                begin(); // the client has connected meanwhile
-            } else {
-                report("the session of '" + to + "' is not persistent, so it has no queue");
-            }
-        });
-    }
-
-    /** Gives a message the prefix of the tenant that adopts its session. */
-    private Message inTarget(Message message) {
-        return Namespace.isScoped(from) ? message : Namespace.containing(to).message(message);
-    }
-
-    private static boolean isTransient(SessionDescription session) {
-        return session.owner() != null && session.expirySeconds() == 0;
-    }
-
-    /** Forwards the messages that the bucket has handed out to the target's connection. */
-    private void send(SessionDescription target, Result.Dispatched handed) {
-        ShardAddress owner = target.owner();
-        if (owner == null) {
-            return;
-        }
-        for (QueueEntry entry : handed.entries()) {
-            hints.appended(
-                    entry.message(),
-                    List.of(new Result.Recipient(
-                            owner,
-                            to,
-                            target.epoch(),
-                            entry.sequence(),
-                            entry.qos(),
-                            entry.delivery().retain(),
-                            entry.delivery().subscriptionIds())));
+    private void finished(MoveDelivery.Status status, int messages) {
+        if (status == MoveDelivery.Status.APPENDED) {
+            moved += messages;
+            startStep();
+        } else if (status == MoveDelivery.Status.NO_QUEUE) {
+            describeTarget(target -> report("the session of '" + request.to() + "' "
+                    + (target == null ? "was deleted or has expired" : "is not persistent, so it has no queue")));
+        } else if (messages > 1) {
+            stepMax = messages / 2; // the target appends all messages of a step or none
+            startStep();
+        } else {
+            report("the queue of '" + request.to() + "' is full");
         }
     }
 
-    /**
-     * Removes the chunk from the source, unless the target's queue has dropped messages, which may include part of the
-     * chunk.
-     */
-    private void check(SessionDescription before, List<QueueEntry> entries) {
-        ask(to, new Command.DescribeSession(to), result -> {
-            SessionDescription target = ((Result.SessionDescribed) result).session();
-            if (target == null) {
-                report("the session of '" + to + "' was deleted or has expired");
-            } else if (target.queue().droppedByLimit() > before.queue().droppedByLimit()) {
-                reportFull();
-            } else {
-                remove(target, entries);
-            }
-        });
+    private void describeTarget(Consumer<@Nullable SessionDescription> next) {
+        send(
+                request.to(),
+                new Command.DescribeSession(request.to()),
+                result -> next.accept(((Result.SessionDescribed) result).session()));
     }
 
-    private void remove(SessionDescription target, List<QueueEntry> entries) {
-        List<Long> fingerprints = entries.stream()
-                .map(entry -> MaintenanceCommand.PurgeQueue.fingerprint(entry.message()))
-                .toList();
-        ask(from, new MaintenanceCommand.PurgeQueue(from, fingerprints), removed -> {
-            moved += entries.size();
-            left -= entries.size();
-            read(target);
-        });
-    }
-
-    private void ask(String clientId, Command command, Consumer<Result> next) {
+    private void send(String clientId, Command command, Consumer<Result> next) {
         clients.command(clientId, command, (@Nullable Result result) -> {
             if (result == null) {
                 report(TIMED_OUT);
@@ -199,11 +133,8 @@ public final class QueueMove {
         });
     }
 
-    private void reportFull() {
-        report("the queue of '" + to + "' is full");
-    }
-
     private void report(String failure) {
+        reported = true;
         done.accept(new Outcome(moved, failure));
     }
 }

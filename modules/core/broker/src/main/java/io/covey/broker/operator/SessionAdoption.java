@@ -86,12 +86,22 @@ final class SessionAdoption {
                         .submit(
                                 new Command.DescribeSession(to),
                                 true,
-                                new Lane.RouteWaiter(described -> {}, () -> copyInFlight(old)));
+                                new Lane.RouteWaiter(described -> {}, () -> move(old)));
             }
         });
     }
 
-    /** Messages stay in flight if the client has acknowledged a later one. A move takes only the waiting ones. */
+    /** Moves the messages in flight too. They stay in flight if the client has acknowledged a later one. */
+    private void move(Result.SessionDescription old) {
+        if (changes.hasOutboxMoves()) {
+            changes.move(
+                    new MaintenanceCommand.StartMove(from, to, Integer.MAX_VALUE, true), moved -> moved(old, moved));
+        } else {
+            copyInFlight(old);
+        }
+    }
+
+    /** Copies the messages in flight, because a {@link Format13Move} takes only the waiting ones. */
     private void copyInFlight(Result.SessionDescription old) {
         int count = old.queue().inFlight();
         if (count == 0) {
@@ -130,17 +140,19 @@ final class SessionAdoption {
     }
 
     private void moveWaiting(Result.SessionDescription old) {
-        changes.moveQueue(from, to, Integer.MAX_VALUE, moved -> {
-            if (moved.failure().isEmpty()) {
-                describe(from, now -> delete(old, now));
-            } else {
-                done.accept(moved.failure());
-            }
-        });
+        changes.moveQueue(from, to, Integer.MAX_VALUE, moved -> moved(old, moved));
+    }
+
+    private void moved(Result.SessionDescription old, QueueMove.Outcome outcome) {
+        if (outcome.failure().isEmpty()) {
+            describe(from, now -> delete(old, now));
+        } else {
+            done.accept(outcome.failure());
+        }
     }
 
     private void delete(Result.SessionDescription old, Result.SessionDescription now) {
-        if (now.epoch() != old.epoch() || now.queue().messages() > old.queue().inFlight()) {
+        if (now.epoch() != old.epoch() || now.queue().messages() > now.queue().inFlight()) {
             done.accept("it is still in use; stop its publishers, and retry");
             return;
         }

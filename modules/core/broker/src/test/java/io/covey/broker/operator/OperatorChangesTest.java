@@ -187,12 +187,13 @@ class OperatorChangesTest {
             cluster.time.pass(millis);
             dying.loseLease();
             cluster.time.pass(5_000);
+            cluster.deliverOutboxes();
 
             List<String> kept = new ArrayList<>();
             kept.addAll(other.client().connect(from, false, WEEK_SECONDS).payloads());
             kept.addAll(other.client().connect(to, false, WEEK_SECONDS).payloads());
             cluster.time.pass(100);
-            assertThat(kept).as("after %s ms", millis).containsAll(all).hasSizeLessThanOrEqualTo(all.size() + 200);
+            assertThat(kept).as("after %s ms", millis).containsExactlyInAnyOrderElementsOf(all);
         }
     }
 }

@@ -81,6 +81,7 @@ public final class ResultCodec {
             case MESSAGES_DROPPED -> writeMessagesDropped(out, (Result.MessagesDropped) result);
             case SESSION_LIST -> writeSessionList(out, (Result.SessionList) result);
             case TENANT_LETTERS_PURGED -> writeLettersPurged(out, (Result.TenantLettersPurged) result);
+            case MOVE_STARTED -> writeMoveStarted(out, (Result.MoveStarted) result);
             case SESSIONS_DELETED -> writeSessionsDeleted(out, (Result.SessionsDeleted) result);
             case SUBSCRIPTION_LIST -> writeSubscriptionList(out, (Result.SubscriptionList) result);
             case QUEUE_CONTENTS -> writeQueueContents(out, (Result.QueueContents) result);
@@ -161,6 +162,8 @@ public final class ResultCodec {
             case MESSAGES_DROPPED -> new Result.MessagesDropped(in.varInt());
             case SESSION_LIST -> new Result.SessionList(in.varInt(), ListCodec.read(in, Result.SessionSummary::read));
             case TENANT_LETTERS_PURGED -> new Result.TenantLettersPurged(in.varInt(), in.varInt(), in.varLong());
+            case MOVE_STARTED ->
+                new Result.MoveStarted(in.bool(), in.varInt(), in.bool(), in.bool() ? OutboxEntry.read(in) : null);
             case SESSIONS_DELETED -> new Result.SessionsDeleted(in.varInt(), in.bool());
             case SUBSCRIPTION_LIST -> readSubscriptionList(in);
             case QUEUE_CONTENTS -> readQueueContents(in);
@@ -177,6 +180,18 @@ public final class ResultCodec {
             case PATHS_CHOSEN -> SinkCodec.readChosen(in);
             case SINK_QUEUE_LIST -> SinkCodec.readList(in);
         };
+    }
+
+    private static ByteWriter writeMoveStarted(ByteWriter out, Result.MoveStarted started) {
+        OutboxEntry entry = started.entry();
+        out.bool(started.present())
+                .varInt(started.messages())
+                .bool(started.resumed())
+                .bool(entry != null);
+        if (entry != null) {
+            entry.write(out);
+        }
+        return out;
     }
 
     private static ByteWriter writeRanked(ByteWriter out, Result.Ranked ranked) {

@@ -8,14 +8,14 @@ import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 
 /**
- * A queue entry that was read from disk.
+ * A queue entry outside its queue: read from disk, or moving to another session.
  *
  * @param flags see {@link ChunkFormat#flagsOf}
  * @param order see {@code QueuedMessage.order}
  */
 @SuppressWarnings("ArrayRecordComponent") // shared with the deliveries, and never modified
 public record SpilledEntry(Message message, int flags, int[] subscriptionIds, long order) {
-    long queueBytes() {
+    public long queueBytes() {
         return QueueEntry.queueBytes(message, subscriptionIds.length);
     }
 
@@ -46,12 +46,12 @@ public record SpilledEntry(Message message, int flags, int[] subscriptionIds, lo
         return sendState() != parkedPacketId();
     }
 
-    void write(ByteWriter out) {
+    public void write(ByteWriter out) {
         message.write(out);
         ListCodec.writeInts(subscriptionIds, ChunkFormat.writeFlags(flags, order, out));
     }
 
-    static SpilledEntry read(ByteReader in) {
+    public static SpilledEntry read(ByteReader in) {
         Message message = Message.read(in);
         int flags = ChunkFormat.readFlags(in);
         long order = ChunkFormat.readOrder(flags, in);

@@ -87,6 +87,9 @@ public enum CommandType {
     READ_TENANTS(116),
     TRIM_TENANT(117),
     PURGE_TENANT_LETTERS(121),
+    START_MOVE(122),
+    APPEND_MOVED(123),
+    FINISH_MOVE(124),
     DELETE_TENANT(118);
 
     /** The tag of an {@link #OPEN_SESSION} command that also carries queue limits. */
@@ -259,6 +262,9 @@ public enum CommandType {
             case READ_TENANTS -> MaintenanceCommand.ReadTenants.read(in);
             case TRIM_TENANT -> MaintenanceCommand.TrimTenant.read(in);
             case PURGE_TENANT_LETTERS -> MaintenanceCommand.PurgeTenantLetters.read(in, tag);
+            case START_MOVE -> MaintenanceCommand.StartMove.read(in);
+            case APPEND_MOVED -> MaintenanceCommand.AppendMoved.read(in);
+            case FINISH_MOVE -> MaintenanceCommand.FinishMove.read(in);
             case DELETE_TENANT -> MaintenanceCommand.DeleteTenant.read(in);
         };
     }

@@ -12,6 +12,7 @@ import io.covey.routing.RouteRequest;
 import io.covey.routing.ShardAddress;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -266,6 +267,109 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
 
         static PurgeQueue read(ByteReader in) {
             return new PurgeQueue(in.string(), ListCodec.read(in, ByteReader::i64));
+        }
+    }
+
+    /**
+     * Takes up to {@code max} of a session's oldest messages into an {@link OutboxEffect.MoveMessages}, unless the
+     * session already has one. Returns {@link Result.MoveStarted} or {@link Result.QueueOnDisk}.
+     *
+     * @param withInFlight whether to take the dispatched messages too. Nothing is then taken from a connected session
+     */
+    record StartMove(String from, String to, int max, boolean withInFlight) implements MaintenanceCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.START_MOVE;
+        }
+
+        @Override
+        public int formatMin() {
+            return FormatVersion.OUTBOX_MOVES;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(from).string(to).varInt(max).bool(withInFlight);
+        }
+
+        static StartMove read(ByteReader in) {
+            return new StartMove(in.string(), in.string(), in.varInt(), in.bool());
+        }
+    }
+
+    /**
+     * Appends all messages of an {@link OutboxEffect.MoveMessages} to a session's queue, or none. Returns
+     * {@link Result.QueuesLoaded} if this or an earlier attempt has appended them, {@link Result.QuotaExceeded} if they
+     * do not fit, and {@link Result.Fenced} if there is no such queue.
+     */
+    record AppendMoved(String clientId, List<SpilledEntry> entries, DeduplicationId origin)
+            implements MaintenanceCommand {
+        public AppendMoved {
+            entries = List.copyOf(entries);
+        }
+
+        @Override
+        public long sizeBytes() {
+            return BYTES + entries.stream().mapToLong(SpilledEntry::queueBytes).sum();
+        }
+
+        @Override
+        public CommandType type() {
+            return CommandType.APPEND_MOVED;
+        }
+
+        @Override
+        public int formatMin() {
+            return FormatVersion.OUTBOX_MOVES;
+        }
+
+        @Override
+        public List<byte[]> addLargePayloads(List<byte[]> found) {
+            List<byte[]> all = found;
+            for (SpilledEntry entry : entries) {
+                all = entry.message().addIfLarge(all);
+            }
+            return all;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            ListCodec.write(entries, (writer, entry) -> entry.write(writer), out.string(clientId));
+            DeduplicationId.write(origin, out);
+        }
+
+        static AppendMoved read(ByteReader in) {
+            return new AppendMoved(
+                    in.string(),
+                    ListCodec.read(in, SpilledEntry::read),
+                    Objects.requireNonNull(DeduplicationId.read(in)));
+        }
+    }
+
+    /**
+     * Removes the outbox entry of an {@link OutboxEffect.MoveMessages}, if it still exists. Returns
+     * {@link Result.QueuesLoaded}.
+     *
+     * @param appended whether the target has the messages. If not, they return to the front of their queue
+     */
+    record FinishMove(long number, boolean appended) implements MaintenanceCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.FINISH_MOVE;
+        }
+
+        @Override
+        public int formatMin() {
+            return FormatVersion.OUTBOX_MOVES;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.varLong(number).bool(appended);
+        }
+
+        static FinishMove read(ByteReader in) {
+            return new FinishMove(in.varLong(), in.bool());
         }
     }
 

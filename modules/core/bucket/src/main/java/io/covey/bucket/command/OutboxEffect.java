@@ -1,5 +1,6 @@
 package io.covey.bucket.command;
 
+import io.covey.bucket.chunk.SpilledEntry;
 import io.covey.bucket.model.DelayedMessage;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.QueueName;
@@ -161,6 +162,38 @@ public sealed interface OutboxEffect {
         }
     }
 
+    /**
+     * Moves messages from one session's queue to another's, with {@link MaintenanceCommand.AppendMoved} and then
+     * {@link MaintenanceCommand.FinishMove}.
+     *
+     * @param number the number in its {@link DeduplicationId#ofMove}
+     * @param floor the lowest number of the bucket's unfinished moves when this one began
+     * @param inFlight the sequences of the first entries. These are copies of dispatched messages, which keep their
+     *     Packet Identifiers in the source until the target has them
+     */
+    record MoveMessages(
+            String from, String to, long number, long floor, List<SpilledEntry> entries, List<Long> inFlight)
+            implements OutboxEffect {
+        @Override
+        public List<Message> messages() {
+            return entries.stream().map(SpilledEntry::message).toList();
+        }
+
+        @Override
+        public long bytes() {
+            return 2L * (from.length() + to.length())
+                    + entries.stream().mapToLong(SpilledEntry::queueBytes).sum()
+                    + (long) Long.BYTES * inFlight.size();
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.u8(11).string(from).string(to).varLong(number).varLong(floor);
+            ListCodec.write(entries, (writer, entry) -> entry.write(writer), out);
+            ListCodec.write(inFlight, ByteWriter::varLong, out);
+        }
+    }
+
     /** Returns the messages that this effect carries. */
     default List<Message> messages() {
         if (this instanceof PublishWill publish) {
@@ -232,7 +265,15 @@ public sealed interface OutboxEffect {
             case 8 -> new UpdateGroup(GroupUpdate.read(in));
             case 9 -> new PublishWill(in.string(), Message.read(in), Will.Sender.read(in));
             case 10 -> new StoreDeadLetter(QueueName.read(in), GroupDeadLetter.read(in), in.varLong(), in.bool());
-            default -> throw new UnknownFormatException("an outbox effect", tag, 10);
+            case 11 ->
+                new MoveMessages(
+                        in.string(),
+                        in.string(),
+                        in.varLong(),
+                        in.varLong(),
+                        ListCodec.read(in, SpilledEntry::read),
+                        ListCodec.read(in, ByteReader::varLong));
+            default -> throw new UnknownFormatException("an outbox effect", tag, 11);
         };
     }
 }

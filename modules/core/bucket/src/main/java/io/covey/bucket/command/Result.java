@@ -696,6 +696,28 @@ public sealed interface Result {
     }
 
     /**
+     * The result of {@link MaintenanceCommand.StartMove}.
+     *
+     * @param present whether the source session exists
+     * @param messages the number of messages in its queue before the command
+     * @param resumed whether an earlier command has created the entry, possibly for another target
+     * @param entry the {@link OutboxEffect.MoveMessages} to execute, or null if there is nothing to move
+     */
+    record MoveStarted(boolean present, int messages, boolean resumed, @Nullable OutboxEntry entry)
+            implements MaintenanceResult {
+        @Override
+        public ResultType type() {
+            return ResultType.MOVE_STARTED;
+        }
+
+        /** Returns this result, because a second command would make the sender exceed its limit of messages. */
+        @Override
+        public Result placeholder() {
+            return this;
+        }
+    }
+
+    /**
      * The result of an operator's command that needs messages which are on disk. Nothing has changed. The sender
      * submits a {@link MaintenanceCommand.PinQueue}, and retries.
      */
@@ -706,7 +728,7 @@ public sealed interface Result {
         }
     }
 
-    /** The result of {@link MaintenanceCommand.LoadSpilled}: the connections that should fetch their messages. */
+    /** The result of {@link MaintenanceCommand.LoadSpilled} and of a move: the connections that should fetch messages. */
     record QueuesLoaded(List<Consumer> consumers) implements Result {
         /** A connection and its shard. */
         public record Consumer(ShardAddress shard, String clientId, long epoch) {}

@@ -201,6 +201,9 @@ public final class FormatVersion {
     /** A bucket rejects an administrative record whose fencing token is lower than that of an earlier one. */
     public static final int FENCED_RECORDS = 14;
 
+    /** Messages move between sessions through the outbox, so that the target can deduplicate them. */
+    public static final int OUTBOX_MOVES = 14;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 14;
 

@@ -70,6 +70,9 @@ public final class Outbox {
     /** The same for the messages that sessions return to their groups. */
     private final Map<String, SortedSet<Long>> returns = new HashMap<>();
 
+    /** The number of each unfinished move, by the client id of its source. */
+    private final Map<String, Long> moves = new HashMap<>();
+
     /** The publisher of each unfinished delayed message, by entry number. */
     private final Map<Long, String> delayedPublishers = new TreeMap<>();
 
@@ -217,6 +220,22 @@ public final class Outbox {
         return entries.get(number);
     }
 
+    /** Returns the unfinished move from this client id's session, or null. */
+    public @Nullable OutboxEntry findMove(String clientId) {
+        Long number = moves.get(clientId);
+        return number == null
+                ? null
+                : new OutboxEntry(number, entries.firstKey(), Objects.requireNonNull(entries.get(number)));
+    }
+
+    /** Returns the lowest {@link OutboxEffect.MoveMessages#number} of the unfinished moves, or {@link Long#MAX_VALUE}. */
+    public long lowestMoveNumber() {
+        return moves.values().stream()
+                .mapToLong(number -> ((OutboxEffect.MoveMessages) Objects.requireNonNull(entries.get(number))).number())
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
     private static long bytes(OutboxEffect effect) {
         return ENTRY_BYTES + effect.bytes();
     }
@@ -250,6 +269,8 @@ public final class Outbox {
                     unindex(returns, back.clientId(), number);
                 } else if (effect instanceof OutboxEffect.PublishDelayed) {
                     delayedPublishers.remove(number);
+                } else if (effect instanceof OutboxEffect.MoveMessages move) {
+                    moves.remove(move.from());
                 }
                 hasEvents &= !(effect instanceof OutboxEffect.PublishEvents);
             }
@@ -329,6 +350,8 @@ public final class Outbox {
             returns.computeIfAbsent(back.clientId(), id -> new TreeSet<>()).add(number);
         } else if (effect instanceof OutboxEffect.PublishDelayed due) {
             delayedPublishers.put(number, due.delayed().clientId());
+        } else if (effect instanceof OutboxEffect.MoveMessages move) {
+            moves.put(move.from(), number);
         }
     }
 

@@ -49,17 +49,36 @@ public final class OutboxRedistribution {
             target = Partitions.ofShared(back.filter(), change.after());
         } else if (effect instanceof OutboxEffect.StoreDeadLetter store) {
             target = Partitions.ofClient(store.queue(), change.after());
+        } else if (effect instanceof OutboxEffect.MoveMessages move) {
+            target = Partitions.ofClient(move.to(), change.after());
         }
         if (change.isUnchanged()) {
-            inFlight.add(before, before, target);
+            DeduplicationId origin = originOf(partition, number, effect);
+            inFlight.add(origin, origin, target);
         } else if (!(effect instanceof OutboxEffect.OfferToConnection
                 || effect instanceof OutboxEffect.PublishEvents)) {
             // An offered message returns to its group, and a page of events to the event logs.
             int home = partitionOf(before, effect);
             long renumbered = ++lastOutboxNumbers[home];
             outboxNumbers.put(before, renumbered);
-            inFlight.add(before, DeduplicationId.ofOutbox(home, renumbered, 0), target);
+            inFlight.add(
+                    originOf(partition, number, effect),
+                    originOf(home, renumbered, withNewNumber(effect, renumbered)),
+                    target);
         }
+    }
+
+    private static DeduplicationId originOf(int partition, long number, OutboxEffect effect) {
+        return effect instanceof OutboxEffect.MoveMessages move
+                ? DeduplicationId.ofMove(partition, move.number(), 0)
+                : DeduplicationId.ofOutbox(partition, number, 0);
+    }
+
+    /** Gives a move the number of its new entry, because moves from several former partitions may have equal ones. */
+    private static OutboxEffect withNewNumber(OutboxEffect effect, long number) {
+        return effect instanceof OutboxEffect.MoveMessages move
+                ? new OutboxEffect.MoveMessages(move.from(), move.to(), number, 0, move.entries(), move.inFlight())
+                : effect;
     }
 
     /** Returns the new partition of the session or group that has created an outbox entry. */
@@ -77,6 +96,8 @@ public final class OutboxRedistribution {
             return Partitions.ofShared(each.update().part().name(), change.after());
         } else if (effect instanceof OutboxEffect.PublishDelayed due) {
             return Partitions.ofClient(due.delayed().clientId(), change.after());
+        } else if (effect instanceof OutboxEffect.MoveMessages move) {
+            return Partitions.ofClient(move.from(), change.after());
         }
         return Partitions.ofClient(((OutboxEffect.PublishWill) effect).clientId(), change.after());
     }
@@ -94,9 +115,8 @@ public final class OutboxRedistribution {
             DeduplicationId before = DeduplicationId.ofOutbox(partition, number, 0);
             Long renumbered = outboxNumbers.get(before);
             if (renumbered != null) {
-                section.add(
-                        partitionOf(before, effect),
-                        Map.entry(renumbered, withNewIncarnation(effect, transferQueues.containsKey(before))));
+                OutboxEffect changed = withNewIncarnation(effect, transferQueues.containsKey(before));
+                section.add(partitionOf(before, effect), Map.entry(renumbered, withNewNumber(changed, renumbered)));
             }
         });
         return section;

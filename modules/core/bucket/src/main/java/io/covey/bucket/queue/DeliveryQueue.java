@@ -406,7 +406,7 @@ public final class DeliveryQueue implements SpillableQueue {
         dispatched.rewind(0, this::requeue);
     }
 
-    private void requeue(QueuedMessage entry) {
+    void requeue(QueuedMessage entry) {
         waiting.addFirst(entry);
         trackExpiry(entry);
     }

@@ -211,6 +211,7 @@ public final class DurableState {
     /** Returns whether the queue may {@linkplain DeliveryQueue#park park}. Those of bridges and sinks are few. */
     boolean mayPark() {
         return session.kind() == SessionKind.CLIENT
+                && !session.isMoving()
                 && queue.ownLimits().equals(QueueLimits.BUCKET_DEFAULTS)
                 && shares.isEmpty()
                 && withEntries(unsubscribed).isEmpty();

@@ -106,7 +106,8 @@ public final class SessionSnapshot {
                 | (limited ? 8 : 0)
                 | (user != null ? 16 : 0)
                 | (client != null ? 32 : 0)
-                | (session.isPrepared() ? 64 : 0));
+                | (session.isPrepared() ? 64 : 0)
+                | (session.isMoving() ? 128 : 0));
         if (user != null) {
             out.string(user);
         }
@@ -119,7 +120,7 @@ public final class SessionSnapshot {
         if (will != null) {
             will.write(out);
         }
-        out.varInt(session.window())
+        out.varInt(session.connectionWindow())
                 .varLong(session.expirySeconds())
                 .i64(session.willDueAtMillis())
                 .i64(session.disconnectedAtMillis());
@@ -197,6 +198,7 @@ public final class SessionSnapshot {
         session.bindTo((flags & 16) != 0 ? in.string() : null);
         session.identify((flags & 32) != 0 ? ClientDetails.read(in) : null);
         session.setPrepared((flags & 64) != 0);
+        session.setMoving((flags & 128) != 0);
         ShardAddress owner = (flags & 2) != 0 ? ShardAddress.read(in) : null;
         Will will = (flags & 4) != 0 ? Will.read(in) : null;
         session.restoreConnection(epoch, ticket, owner, in.varInt());

@@ -45,6 +45,9 @@ public final class SessionState implements EventSubject {
     /** Whether the session was created in advance and has never had a connection. */
     private boolean prepared;
 
+    /** Whether a move has taken the oldest messages, which may still return to the front of the queue. */
+    private boolean moving;
+
     private int window;
     private long expirySeconds;
     private @Nullable Will will;
@@ -144,10 +147,25 @@ public final class SessionState implements EventSubject {
         return user != null && connecting != null && !user.equals(connecting) && nowMillis < expiresAtMillis();
     }
 
+    /** Returns whether the queue is paused for a move; see {@link SessionTable#pauseForMove}. */
+    public boolean isMoving() {
+        return moving;
+    }
+
+    void setMoving(boolean paused) {
+        moving = paused;
+    }
+
     /**
-     * Returns the maximum number of unacknowledged messages that may be dispatched to the connection, or 0 if offline.
+     * Returns the maximum number of unacknowledged messages that may be dispatched to the connection, or 0 if the session
+     * is offline or {@linkplain #isMoving moving}.
      */
     public int window() {
+        return moving ? 0 : window;
+    }
+
+    /** Returns the connection's window, regardless of a move. */
+    int connectionWindow() {
         return window;
     }
 

@@ -309,7 +309,7 @@ public final class SessionTable {
         predecessors.forget(
                 close.clientId()); // a connection reports its disconnect only after all older ones are closed
         DurableState durable = session.durable();
-        if (durable != null && close.lastSentSequence() >= 0) {
+        if (durable != null && close.lastSentSequence() >= 0 && !session.isMoving()) {
             durable.queue().requeueUnsent(close.lastSentSequence());
         }
         if (close.expirySeconds() >= 0) {
@@ -364,6 +364,26 @@ public final class SessionTable {
             }
             membership.join(durable, session.disconnectedAtMillis());
         }
+    }
+
+    /**
+     * Stops dispatching a queue's waiting messages, and returning dispatched ones to them. The messages of a rejected move
+     * can then return to the front, in order and with their Packet Identifiers [message ordering].
+     */
+    public void pauseForMove(DurableState durable) {
+        membership.leave(durable);
+        durable.session().setMoving(true);
+    }
+
+    /** Reverts {@link #pauseForMove}. A connection must then fetch its messages. */
+    public void resumeAfterMove(DurableState durable, long nowMillis) {
+        SessionState session = durable.session();
+        session.setMoving(false);
+        if (session.owner() == null && durable.mayPark()) {
+            durable.queue().park(); // the client may have disconnected during the pause
+            membership.join(durable, nowMillis);
+        }
+        reschedule(session);
     }
 
     /** Completes a takeover by removing the older connections, which are now closed. */

@@ -1,5 +1,6 @@
 package io.covey.bucket.command;
 
+import io.covey.bucket.chunk.SpilledEntry;
 import io.covey.bucket.model.DelayedKey;
 import io.covey.bucket.model.DelayedMessage;
 import io.covey.bucket.model.DeliveryWait;
@@ -116,8 +117,13 @@ final class ResultSamples extends Samples<Result> {
         add(new Result.WillPage(List.of(new OutboxEntry(302, 301, will)), 303));
         ClientEvent event = new ClientEvent(303, "c", 304, "n", CLIENT, new ClientEvent.Connected(true));
         GroupDeadLetter letter = new GroupDeadLetter(303, GroupDeadLetter.Cause.DISCONNECT, message);
+        OutboxEffect move = new OutboxEffect.MoveMessages(
+                "c", "d", 304, 303, List.of(new SpilledEntry(message, 6, new int[] {305}, 0)), List.of(306L));
+        add(new Result.MoveStarted(true, 307, false, new OutboxEntry(302, 301, move)));
+        add("empty", new Result.MoveStarted(true, 0, false, null));
         for (OutboxEffect effect : List.of(
                 will,
+                move,
                 new OutboxEffect.TransferToSession(GROUP, "c", 303, message, 304),
                 new OutboxEffect.OfferToConnection(GROUP, "c", 303, SHARD, message),
                 new OutboxEffect.ReturnToGroup(GROUP, "c", 303, List.of(message), true),

@@ -8,6 +8,7 @@ import io.covey.bucket.TestBucket;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.MessageFingerprint;
+import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.FormatVersion;
@@ -137,6 +138,8 @@ class BroadcastModelTest {
                 open(device);
             } else if (kind < 78 && mode != Mode.EXPIRING && device.sent == 0) {
                 readAndPurge(device);
+            } else if (kind < 86 && mode != Mode.EXPIRING && bucket.format >= FormatVersion.OUTBOX_MOVES) {
+                move(device);
             }
         }
 
@@ -250,6 +253,28 @@ class BroadcastModelTest {
             assertThat(bucket.answer(new MaintenanceCommand.PurgeQueue(device.clientId, moved)))
                     .isEqualTo(new Result.MessagesDropped(count));
             device.items.subList(0, count).clear();
+        }
+
+        /** Runs one step of a move. Sent messages are always rejected, because the model has no placeholders. */
+        private void move(PlainQueue device) {
+            bucket.spill = null;
+            Command start = new MaintenanceCommand.StartMove(device.clientId, "other", 3, false);
+            Result result = bucket.answer(start);
+            if (result instanceof Result.QueueOnDisk) {
+                bucket.batch(new MaintenanceCommand.PinQueue(device.clientId));
+                bucket.loadAll();
+                result = bucket.answer(start);
+            }
+            OutboxEntry entry = ((Result.MoveStarted) result).entry();
+            assertThat(entry == null).isEqualTo(device.items.isEmpty());
+            if (entry != null) {
+                spills.disturb();
+                boolean appended = device.sent == 0 && random.nextBoolean();
+                bucket.batch(new MaintenanceCommand.FinishMove(entry.number(), appended));
+                device.items
+                        .subList(0, appended ? entry.effect().messages().size() : 0)
+                        .clear();
+            }
         }
 
         /** An expired message may still be counted as queued, but never as both or neither. */

@@ -1,0 +1,84 @@
+package io.covey.broker.delivery;
+
+import io.covey.broker.lane.Lanes;
+import io.covey.bucket.chunk.ChunkFormat;
+import io.covey.bucket.chunk.SpilledEntry;
+import io.covey.bucket.command.Command;
+import io.covey.bucket.command.DeduplicationId;
+import io.covey.bucket.command.MaintenanceCommand;
+import io.covey.bucket.command.OutboxEffect;
+import io.covey.bucket.command.OutboxEntry;
+import io.covey.bucket.command.Result;
+import io.covey.protocol.Message;
+import io.covey.protocol.topic.Namespace;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Executes an {@link OutboxEffect.MoveMessages}: appends its messages to the target, and reports the result to the
+ * source. Several shards may do so concurrently. Confined to the shard's event loop.
+ */
+public final class MoveDelivery {
+    private static final int[] NO_IDS = {};
+
+    private final Lanes lanes;
+    private final QueueLoads loads;
+
+    /** How a step of a move has ended. Unless its messages were appended, they are back in the source's queue. */
+    public enum Status {
+        APPENDED,
+        FULL,
+        NO_QUEUE
+    }
+
+    public MoveDelivery(Lanes lanes, QueueLoads loads) {
+        this.lanes = lanes;
+        this.loads = loads;
+    }
+
+    /** Executes an entry. {@code done} runs when the source's bucket has removed it. */
+    public void deliver(OutboxEntry entry, Consumer<Status> done) {
+        OutboxEffect.MoveMessages move = (OutboxEffect.MoveMessages) entry.effect();
+        int source = lanes.partitionOfClient(move.from());
+        DeduplicationId origin = DeduplicationId.ofMove(source, move.number(), move.floor());
+        Command append = new MaintenanceCommand.AppendMoved(move.to(), forTarget(move), origin);
+        submit(lanes.partitionOfClient(move.to()), append, appended -> {
+            Status status = statusOf(appended);
+            Command finish = new MaintenanceCommand.FinishMove(entry.number(), status == Status.APPENDED);
+            submit(source, finish, finished -> done.accept(status));
+        });
+    }
+
+    private void submit(int partition, Command command, Consumer<Result> next) {
+        lanes.lane(partition).submit(command, true, result -> {
+            if (result instanceof Result.QueuesLoaded loaded) {
+                loads.notifyConsumers(loaded);
+            }
+            next.accept(result);
+        });
+    }
+
+    private static Status statusOf(Result appended) {
+        if (appended instanceof Result.QueuesLoaded) {
+            return Status.APPENDED;
+        }
+        return appended instanceof Result.QuotaExceeded ? Status.FULL : Status.NO_QUEUE;
+    }
+
+    /**
+     * Returns the entries without their send state, and with the prefix of a tenant that adopts the session. Only messages
+     * in flight keep their Subscription Identifiers, because only an adoption moves them, with the subscriptions.
+     */
+    private static List<SpilledEntry> forTarget(OutboxEffect.MoveMessages move) {
+        List<SpilledEntry> entries = new ArrayList<>();
+        for (SpilledEntry entry : move.entries()) {
+            Message message = Namespace.isScoped(move.from())
+                    ? entry.message()
+                    : Namespace.containing(move.to()).message(entry.message());
+            int[] ids = entries.size() < move.inFlight().size() ? entry.subscriptionIds() : NO_IDS;
+            entries.add(new SpilledEntry(message, ChunkFormat.flagsOf(entry.qos(), entry.retain(), false, 0), ids, 0));
+        }
+        return entries;
+    }
+}
