@@ -8,9 +8,10 @@ body:
         Check `docs/reference/troubleshooting.md` first. For lost, duplicated or reordered messages, use the form
         "Message delivery". Report a vulnerability privately, as `SECURITY.md` describes.
 
-        **This issue is public.** `covey check` masks secret settings, but logs and other output contain client ids,
-        user names, topics and addresses. Remove what is confidential. Never attach a configuration or password file
-        with its secrets, a key, a token, an export, a backup file, a heap dump or a data directory.
+        **This issue is public.** `covey check` and `covey configuration` mask passwords and tokens, but **not headers,
+        bodies or the paths of URLs**. Logs and other output contain client ids, user names, topics and addresses.
+        Remove what is confidential. Never attach a configuration or password file with its secrets, a key, a token, an
+        export, a backup file, a heap dump or a data directory.
   - type: textarea
     id: problem
     attributes:
@@ -51,7 +52,7 @@ body:
       description: >-
         The output of `covey status`. For a node that is not ready, add `curl localhost:8080/health/ready`; for a
         client that cannot connect, `covey rejections CLIENT-ID`; for a stopped node with damaged data,
-        `covey doctor --data DIR`.
+        `covey doctor --data DIR`; for a node that hangs, `jcmd PID Thread.print`.
       render: text
   - type: textarea
     id: configuration

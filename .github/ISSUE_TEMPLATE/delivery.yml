@@ -7,13 +7,15 @@ body:
       value: |
         Run `covey explain CLIENT-ID TOPIC` first; it often names the cause. `docs/concepts/guarantees.md` states what
         Covey promises: for example, QoS 0 messages may be lost, and QoS 1 messages may arrive twice.
+        `docs/concepts/limitations.md` lists the exceptions.
 
         Collect the output below **before you restart a node**, which resets its counters and client history. Keep the
         logs and data directories.
 
-        **This issue is public.** `covey check` masks secret settings, but logs and other output contain client ids,
-        user names, topics and addresses, and may contain payloads. Remove what is confidential. Never attach a key, a
-        token, a password file, an export, a backup file, a heap dump or a data directory.
+        **This issue is public.** `covey check` and `covey configuration` mask passwords and tokens, but **not headers,
+        bodies or the paths of URLs**. Logs and other output contain client ids, user names, topics and addresses, and
+        may contain payloads. Remove what is confidential. Never attach a key, a token, a password file, an export, a
+        backup file, a heap dump or a data directory.
   - type: dropdown
     id: symptom
     attributes:
