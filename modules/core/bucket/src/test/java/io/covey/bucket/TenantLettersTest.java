@@ -16,6 +16,7 @@ import io.covey.protocol.QoS;
 import io.covey.protocol.topic.Namespace;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.NullMarked;
@@ -203,5 +204,21 @@ class TenantLettersTest {
         assertThat(bucket.<Result>run(purge)).isEqualTo(new Result.TenantLettersPurged(1, 1, 1));
         openForReplay(1);
         assertThat(bucket.<Result>run(purge)).isEqualTo(EmptyResults.FENCED);
+    }
+
+    @Test
+    void aPurgeWaitsForTheReplayOfABridgeWhoseLettersMayReturn() {
+        String queue = "$bridge/out/dead-letters";
+        bucket.close(queue, bucket.connect(queue).epoch());
+        append(queue, "acme", "1");
+        append(queue, "beta", "2");
+        Result.MoveStarted step = bucket.run(new MaintenanceCommand.StartMove(queue, "$bridge/out", 1, false));
+        Command purge = new MaintenanceCommand.PurgeTenantLetters(queue, "acme", 2, false);
+        assertThat(bucket.<Result>run(purge)).isEqualTo(EmptyResults.FENCED);
+
+        bucket.run(new MaintenanceCommand.FinishMove(
+                Objects.requireNonNull(step.entry()).number(), false));
+
+        assertThat(bucket.<Result>run(purge)).isEqualTo(new Result.TenantLettersPurged(2, 1, 0));
     }
 }

@@ -209,7 +209,7 @@ public final class TenantMaintenance {
                 || !(session.isSinkQueue() || session.kind() == SessionKind.BRIDGE_DEAD_LETTERS)) {
             return new Result.TenantLettersPurged(0, 0, 0);
         }
-        if (session.owner() != null) {
+        if (session.owner() != null || session.isMoving()) {
             return EmptyResults.FENCED;
         }
         QueueRotation rotation = new QueueRotation(
