@@ -23,7 +23,8 @@ public record DeliveryWait(Cause cause, String holder) {
         PREVIOUS_CONNECTION("its previous connection to return the group's messages"),
         ISOLATION("its own acknowledgements, because a group isolates a message that may have made a member fail"),
         RETRY_DELAY("the retry-delay of a message whose delivery has failed"),
-        RECEIPTS("earlier delivery receipts to be accepted by their sinks and subscribers");
+        RECEIPTS("earlier delivery receipts to be accepted by their sinks and subscribers"),
+        MOVE("a move of its queued messages to another session");
 
         private final String description;
 

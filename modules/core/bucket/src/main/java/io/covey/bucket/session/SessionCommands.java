@@ -204,8 +204,9 @@ public final class SessionCommands {
         List<Result.Reconciled.Waiting> waits = new ArrayList<>();
         String largest = null;
         for (SessionState session : candidates) {
-            DeliveryWait.Cause cause =
-                    Objects.requireNonNull(session.durable()).queue().waitCause(session.window());
+            DeliveryWait.Cause cause = session.isMoving()
+                    ? DeliveryWait.Cause.MOVE
+                    : Objects.requireNonNull(session.durable()).queue().waitCause(session.window());
             if (cause == null) {
                 continue;
             }

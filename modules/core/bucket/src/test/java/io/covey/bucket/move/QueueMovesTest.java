@@ -5,12 +5,14 @@ import static io.covey.bucket.TestBucket.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.bucket.TestBucket;
+import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.protocol.QoS;
 import java.util.List;
@@ -88,6 +90,19 @@ class QueueMovesTest {
 
         Result.QueueContents waiting = source.run(new MaintenanceCommand.ReadQueue("from", true, 200));
         assertThat(texts(waiting.first())).isEqualTo(all);
+    }
+
+    @Test
+    void aPausedQueueReportsThatItWaitsForTheMove() {
+        source.close("from", fill(source, "1", "2"));
+        start(source, 1);
+        Result.SessionOpened paused = source.connect("from");
+
+        Result.Reconciled reconciled = source.run(new Command.Reconcile(
+                List.of(new Command.Reconcile.ConnectionProgress("from", paused.epoch(), paused.nextSequence()))));
+
+        assertThat(reconciled.waiting())
+                .containsExactly(new Result.Reconciled.Waiting("from", DeliveryWait.of(DeliveryWait.Cause.MOVE)));
     }
 
     @Test
