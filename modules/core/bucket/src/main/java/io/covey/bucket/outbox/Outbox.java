@@ -284,15 +284,29 @@ public final class Outbox {
         }
     }
 
-    /** Returns the oldest entries, for a Tick result. */
+    /**
+     * Returns the oldest entries, for a Tick result. Moves have limits of their own and come last. One step can exceed
+     * the size limit, so it would otherwise wait for all earlier entries, and delay all later ones.
+     */
     public List<OutboxEntry> oldest() {
         if (entries.isEmpty()) {
             return List.of();
         }
+        List<OutboxEntry> list = oldest(false);
+        if (!moves.isEmpty()) {
+            list.addAll(oldest(true));
+        }
+        return list;
+    }
+
+    private List<OutboxEntry> oldest(boolean ofMoves) {
         long lowest = entries.firstKey();
         long bytes = 0;
         List<OutboxEntry> list = new ArrayList<>();
         for (Map.Entry<Long, OutboxEffect> entry : entries.entrySet()) {
+            if ((entry.getValue() instanceof OutboxEffect.MoveMessages) != ofMoves) {
+                continue;
+            }
             bytes += bytes(entry.getValue());
             if (!list.isEmpty() && (list.size() >= LISTED_MAX || bytes > LISTED_BYTES_MAX)) {
                 break;

@@ -106,6 +106,24 @@ class QueueMovesTest {
     }
 
     @Test
+    void aTickListsALargeStepAndTheEntriesAroundIt() {
+        source.close("from", fill(source, "x".repeat(300_000)));
+        addWill("earlier");
+        start(source, 1);
+        addWill("later");
+
+        assertThat(source.tick()).map(OutboxEntry::number).containsExactlyInAnyOrder(1L, 2L, 3L);
+    }
+
+    private void addWill(String clientId) {
+        source.close(
+                clientId,
+                source.open(clientId, true, 0, 1, source.will("will", 0)).epoch(),
+                true,
+                -1);
+    }
+
+    @Test
     void aSalvagedPartitionDoesNotReuseTheNumbersOfItsMoves() {
         target.close("to", target.connect("to").epoch());
         TestBucket salvaged = new TestBucket();
