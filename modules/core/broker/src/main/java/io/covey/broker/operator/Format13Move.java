@@ -7,8 +7,10 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.Result.SessionDescription;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.protocol.Message;
+import io.covey.protocol.QoS;
 import io.covey.protocol.topic.Namespace;
 import io.covey.routing.ShardAddress;
 import java.util.ArrayList;
@@ -83,19 +85,22 @@ final class Format13Move {
                 report("no session exists for client id '" + from + "'");
             } else if (left <= 0 || queue.first().isEmpty()) {
                 report("");
+            } else if (queue.first().get(0).qos() == QoS.AT_MOST_ONCE) { // EnqueueRetained cannot carry it
+                report("the next message of '" + from + "' has QoS 0; moving it needs format version "
+                        + FormatVersion.OUTBOX_MOVES);
             } else {
                 append(target, fitting(queue.first(), target));
             }
         });
     }
 
-    /** Returns as many of these messages as fit the byte limit of the target's queue. */
+    /** Returns as many of these messages as fit the byte limit of the target's queue, up to one at QoS 0. */
     private List<QueueEntry> fitting(List<QueueEntry> entries, SessionDescription target) {
         long free = limits.queueLimits().bytesMax() - target.queue().bytes();
         List<QueueEntry> fitting = new ArrayList<>();
         for (QueueEntry entry : entries) {
             free -= entry.message().sizeBytes() + Command.BYTES;
-            if (free < 0 || fitting.size() == left) {
+            if (free < 0 || fitting.size() == left || entry.qos() == QoS.AT_MOST_ONCE) {
                 break;
             }
             fitting.add(entry);

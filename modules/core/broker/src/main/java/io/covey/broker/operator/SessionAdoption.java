@@ -7,6 +7,7 @@ import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionSelection;
 import io.covey.bucket.model.QueueEntry;
+import io.covey.protocol.QoS;
 import io.covey.protocol.Utf8;
 import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.TopicFilters;
@@ -116,6 +117,7 @@ final class SessionAdoption {
             }
             List<Command.EnqueueRetained.Item> items = entries.stream()
                     .filter(entry -> entry.state() == QueueEntry.State.HANDED)
+                    .filter(entry -> entry.qos() != QoS.AT_MOST_ONCE) // it may have been sent, and is never resent
                     .map(entry -> new Command.EnqueueRetained.Item(
                             tenant.message(entry.message()),
                             entry.qos(),
