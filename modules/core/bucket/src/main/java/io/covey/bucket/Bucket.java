@@ -54,6 +54,12 @@ public final class Bucket {
     /** A subscription, retained or delayed message takes this much more heap than snapshot, and a session twice that. */
     private static final int HEAP_ONLY_BYTES = 208;
 
+    /**
+     * Exceeds the average rate of every counter that {@link #copyAfterLoss} advances. A much larger value would overflow
+     * where a change of the partition count multiplies the epochs.
+     */
+    private static final int NUMBERS_PER_MILLISECOND = 16;
+
     private final BucketLimits limits;
     private final BucketState state;
     private final BatchRetryCache senders;
@@ -482,6 +488,25 @@ public final class Bucket {
         BucketSnapshot.read(bucket.state, bucket.senders, in, header.layout());
         bucket.calibrate(remaining - in.remaining());
         return bucket;
+    }
+
+    /**
+     * Returns the bucket with which a partition resumes if batches after this state may be lost. Other buckets and shards
+     * still have the deduplication ids of those batches, and would drop new messages that reuse them [exactly once].
+     *
+     * <p>The copy has the same version, so a newer replica still replaces it. Its {@link #owner} is a placeholder, so
+     * that no log or backup continues it from the original state.
+     *
+     * @param nowMillis the cluster time
+     */
+    public Bucket copyAfterLoss(long nowMillis) {
+        ByteWriter out = serialize();
+        Bucket copy = restore(new ByteReader(out.array(), 0, out.size()), limits);
+        long unused = Math.max(nowMillis, timeMillis() + 1) * NUMBERS_PER_MILLISECOND;
+        copy.state.outbox().skipNumbersTo(unused);
+        copy.state.sessions().skipNumbersTo(unused, timeMillis());
+        copy.owner = owner + unused;
+        return copy;
     }
 
     /** Returns the administrative records, for the summary of a backup file. */

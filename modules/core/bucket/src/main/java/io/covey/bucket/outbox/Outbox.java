@@ -369,6 +369,11 @@ public final class Outbox {
         }
     }
 
+    /** Makes new entries get numbers above this one. */
+    public void skipNumbersTo(long number) {
+        lastNumber = Math.max(lastNumber, number);
+    }
+
     void restoreCounters(long restoredLastNumber, long restoredDropped) {
         lastNumber = restoredLastNumber;
         dropped = restoredDropped;

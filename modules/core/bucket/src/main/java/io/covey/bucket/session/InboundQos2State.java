@@ -52,6 +52,10 @@ final class InboundQos2State {
         return nextNumber++;
     }
 
+    void skipNumbersTo(long number) {
+        nextNumber = Math.max(nextNumber, number);
+    }
+
     void remove(int packetId) {
         int index = indexOf(packetId);
         if (index >= 0) {

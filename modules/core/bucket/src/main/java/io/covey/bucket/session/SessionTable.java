@@ -469,6 +469,16 @@ public final class SessionTable {
         lastEpoch = restoredLastEpoch;
     }
 
+    /** Makes epochs and QoS 2 numbers continue from this number. Decodes every session, so call it between batches. */
+    public void skipNumbersTo(long number, long nowMillis) {
+        lastEpoch = Math.max(lastEpoch, number);
+        sessions.scan().filter(peeked -> peeked.durable() != null).forEach(peeked -> {
+            SessionState session = sessions.wake(peeked);
+            Objects.requireNonNull(session.durable()).growingReceipts().skipNumbersTo(number);
+            sessions.encodeIdle(nowMillis);
+        });
+    }
+
     private void put(SessionState session) {
         sessions.add(session);
         countForTenant(session, 1);

@@ -275,6 +275,11 @@ public final class Formation implements Runnable {
         return marks.get(TIME_AHEAD) instanceof Long millis ? millis : 0;
     }
 
+    /** Returns the cluster time, also before this member has {@linkplain #adoptTime adopted} it. Blocks. */
+    long clusterMillis() {
+        return hazelcast.getCluster().getClusterTime() + timeAhead(marks);
+    }
+
     /** Stops this member and returns false if a merge has brought it into another formation. Blocks; thread-safe. */
     public boolean mayStay() {
         try {
@@ -375,7 +380,9 @@ public final class Formation implements Runnable {
                 continue;
             }
             points.record(partition, bucket.version());
-            if (local.tryActivate(partition, bucket.replicaVersion())) {
+            if (isForced()) {
+                bucket = bucket.copyAfterLoss(clusterMillis());
+            } else if (local.tryActivate(partition, bucket.replicaVersion())) {
                 LOG.info("recovered a partition from equal disks, without a copy; partition={}", partition);
                 continue;
             }
@@ -392,6 +399,13 @@ public final class Formation implements Runnable {
             }
         }
         return true;
+    }
+
+    /** Returns whether an operator has overridden the recovery, so that any partition may lack confirmed batches. */
+    private boolean isForced() {
+        RecoveryOverride recoveryOverride =
+                RecoveryOverride.of(hazelcast.getCluster().getMembers());
+        return recoveryOverride.members() > 0 || recoveryOverride.salvage();
     }
 
     /** Checks a released partition, which is missing only if all members that received it have failed. */
@@ -474,6 +488,9 @@ public final class Formation implements Runnable {
         for (int partition = 0; partition < buckets.partitionCount(); partition++) {
             if (plan.sources().get(partition).isEmpty()) {
                 points.record(partition, BucketVersion.ZERO);
+                if (isForced() && !FormationProcessor.recreate(buckets, partition, clusterMillis())) {
+                    return false; // its backups are not assigned yet, or a disk write failed
+                }
             }
         }
         return areAllPresent(partition -> plan.sources().get(partition).isEmpty());

@@ -10,6 +10,7 @@ import io.covey.bucket.model.BucketVersion;
 import io.covey.cluster.BucketHolder;
 import io.covey.cluster.TypeIds;
 import io.covey.cluster.replication.BucketProcessor;
+import io.covey.cluster.replication.HazelcastBuckets;
 import io.covey.cluster.replication.PartitionHost;
 import java.io.IOException;
 import java.util.Map;
@@ -42,6 +43,13 @@ public final class FormationProcessor extends BucketProcessor<Integer> {
         super(TypeIds.FORMATION_PROCESSOR);
         this.partition = partition;
         this.create = create;
+    }
+
+    /** Gives a partition whose data is lost an empty bucket, and returns whether it has a bucket now. Blocks. */
+    static boolean recreate(HazelcastBuckets buckets, int partition, long nowMillis) {
+        Bucket empty = new Bucket(PartitionHost.of(buckets.member()).limits());
+        return buckets.map().executeOnKey(buckets.key(partition), new FormationProcessor(partition, false)) == USED
+                || buckets.tryToRestore(partition, empty.copyAfterLoss(nowMillis));
     }
 
     @Override

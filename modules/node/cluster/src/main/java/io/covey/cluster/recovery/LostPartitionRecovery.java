@@ -5,6 +5,7 @@ import com.hazelcast.cluster.MembershipAdapter;
 import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
+import io.covey.bucket.Bucket;
 import io.covey.bucket.model.BucketVersion;
 import io.covey.cluster.ClusterMaps;
 import io.covey.cluster.ClusterSettings;
@@ -436,7 +437,7 @@ public final class LostPartitionRecovery {
                             + " storage.recovery=salvage; partition={}",
                     partition);
             points.record(partition, BucketVersion.ZERO);
-            var unused = buckets.map().executeOnKey(buckets.key(partition), new FormationProcessor(partition, true));
+            var unused = FormationProcessor.recreate(buckets, partition, formation.clusterMillis());
         }
         return source;
     }
@@ -492,7 +493,11 @@ public final class LostPartitionRecovery {
             int partition = copy.partition();
             if (missing.contains(partition) && self.equals(plan.sources().get(partition)) && copy.bucket() != null) {
                 points.record(partition, copy.bucket().version());
-                recovered.sendToOwner(copy, "recovered a lost partition from this node's replica");
+                // Even without an override the disk may be outdated, such as a VM snapshot, and no version shows that.
+                Bucket resumed = copy.bucket().copyAfterLoss(formation.clusterMillis());
+                recovered.sendToOwner(
+                        new RecoveredReplica(partition, resumed, null),
+                        "recovered a lost partition from this node's replica");
             }
         }
         reportDeparted();

@@ -264,6 +264,16 @@ class LostBucketsTest {
 
         first.await(() -> isThere(partition));
         first.confirm(partition, TestCluster.append("u", 1));
+        assertSkippedNumbers(partition);
+    }
+
+    private void assertSkippedNumbers(int partition) {
+        atRest();
+        for (int index = 0; index < 2; index++) {
+            long number = Replicas.of(
+                    members, partition, index, bucket -> bucket.state().outbox().lastNumber());
+            assertThat(number).isGreaterThan(Integer.MAX_VALUE);
+        }
     }
 
     private Predicate<TestMember> holds(int partition) {
@@ -405,6 +415,7 @@ class LostBucketsTest {
         startAgain(backup).await(() -> isThere(0));
         atRest();
         append(stayed, "t", 10);
+        assertSkippedNumbers(0);
 
         startAgain(owner);
 

@@ -53,6 +53,7 @@ class DurableClusterTest {
     private final List<ClusterSettings> damaged = new CopyOnWriteArrayList<>();
     private Durability durability = Durability.OS;
     private int recoveryMembers;
+    private boolean salvage;
     private StorageEvents events = StorageEvents.NONE;
 
     @AfterEach
@@ -71,7 +72,7 @@ class DurableClusterTest {
             damaged.add(each);
         }
         DiskJournal journal = directory.begin(StorageSettings.of(durability), events);
-        ClusterStorage storage = new ClusterStorage(directory, journal, copies, durability, recoveryMembers, false);
+        ClusterStorage storage = new ClusterStorage(directory, journal, copies, durability, recoveryMembers, salvage);
         return new TestMember(each, storage, journal::close);
     }
 
@@ -189,6 +190,35 @@ class DurableClusterTest {
         crashAll();
         startAll();
         assertHeld(later);
+    }
+
+    @Test
+    void salvagedPartitionsSkipTheirLostNumbersAlsoAfterAnotherRestart() throws IOException {
+        startAll();
+        fill("t");
+        crashAll();
+        try (Stream<Path> files = Files.walk(disks)) {
+            for (Path snapshot : files.filter(
+                            file -> file.getFileName().toString().matches("p0+-.*"))
+                    .toList()) {
+                Files.delete(snapshot);
+            }
+        }
+        salvage = true;
+        startAll();
+        assertThat(version(0)).isEqualTo(BucketVersion.ZERO);
+        Map<Integer, BucketVersion> versions = fill("u");
+        crashAll();
+        salvage = false;
+
+        startAll();
+
+        assertHeld(versions);
+        for (int partition = 0; partition < TestMember.PARTITIONS; partition++) {
+            long number = Replicas.of(
+                    members, partition, 0, bucket -> bucket.state().outbox().lastNumber());
+            assertThat(number).isGreaterThan(Integer.MAX_VALUE);
+        }
     }
 
     private static void flipABitInTheMiddleOfTheLog(Path directory) throws IOException {

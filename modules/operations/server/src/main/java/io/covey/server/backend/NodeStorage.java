@@ -231,7 +231,11 @@ public final class NodeStorage implements StorageEvents, AutoCloseable {
             if (copy.isIntact() && bucket != null) {
                 journal.adopt(copy);
             }
-            buckets.add(bucket == null ? new Bucket(settings.buckets()) : bucket);
+            Bucket recovered = bucket == null ? new Bucket(settings.buckets()) : bucket;
+            buckets.add(
+                    copy.damage() == null
+                            ? recovered
+                            : recovered.copyAfterLoss(ProcessClock.time().millis()));
         }
         return buckets;
     }

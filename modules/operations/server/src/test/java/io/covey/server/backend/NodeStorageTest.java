@@ -2,13 +2,17 @@ package io.covey.server.backend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.bucket.Bucket;
 import io.covey.config.ConfigurationLoader;
 import io.covey.observability.BrokerMetrics;
 import io.covey.server.settings.ServerSettings;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +26,36 @@ class NodeStorageTest {
         try (NodeStorage storage =
                 Objects.requireNonNull(NodeStorage.open(settings, new BrokerMetrics(), step -> {}))) {
             return storage.dataId();
+        }
+    }
+
+    private NodeStorage open(String recovery) {
+        ServerSettings settings = ServerSettings.of(ConfigurationLoader.load(
+                null,
+                Map.of(),
+                List.of("storage.directory=" + directory, "storage.reserve=0", "storage.recovery=" + recovery)));
+        return Objects.requireNonNull(NodeStorage.open(settings, new BrokerMetrics(), step -> {}));
+    }
+
+    @Test
+    void onlyASalvagedPartitionSkipsOutboxNumbers() throws IOException {
+        try (NodeStorage storage = open("strict")) {
+            assertThat(storage.journal().ensureWritten(0, storage.buckets().get(0)))
+                    .isTrue();
+        }
+        try (Stream<Path> files = Files.walk(directory)) {
+            Files.write(
+                    files.filter(file -> file.toString().endsWith(".snap"))
+                            .findFirst()
+                            .orElseThrow(),
+                    new byte[64]);
+        }
+
+        try (NodeStorage storage = open("salvage")) {
+            List<Bucket> buckets = storage.buckets();
+
+            assertThat(buckets.get(0).state().outbox().lastNumber()).isGreaterThan(Integer.MAX_VALUE);
+            assertThat(buckets.get(1).state().outbox().lastNumber()).isZero();
         }
     }
 
