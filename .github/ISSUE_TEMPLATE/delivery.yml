@@ -7,7 +7,7 @@ body:
       value: |
         Run `covey explain CLIENT-ID TOPIC` first; it often names the cause. `docs/concepts/guarantees.md` states what
         Covey promises: for example, QoS 0 messages may be lost, and QoS 1 messages may arrive twice.
-        `docs/concepts/limitations.md` lists the exceptions.
+        `docs/reference/limitations.md` lists the exceptions.
 
         Collect the output below **before you restart a node**, which resets its counters and client history. Keep the
         logs and data directories.
