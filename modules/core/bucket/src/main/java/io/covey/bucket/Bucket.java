@@ -183,7 +183,9 @@ public final class Bucket {
                 applyContext.pressure(),
                 applyContext.spill(),
                 applyContext.delivery() == null ? null : applyContext.delivery().at(formatAfter),
-                formatAfter);
+                formatAfter,
+                // Every recovery starts a generation, and no replica can detect whether it has lost batches.
+                formatAfter >= FormatVersion.TIMED_NUMBERS && after.generation() != version.generation());
         state.memoryAccount().setObserver(applyContext.observer());
         state.memoryAccount().drops().start();
         BatchOutcome.Applied applied = mutate(batch, step);
@@ -493,6 +495,7 @@ public final class Bucket {
     /**
      * Returns the bucket with which a partition resumes if batches after this state may be lost. Other buckets and shards
      * still have the deduplication ids of those batches, and would drop new messages that reuse them [exactly once].
+     * From {@link FormatVersion#TIMED_NUMBERS} on, only the epochs depend on this copy.
      *
      * <p>The copy has the same version, so a newer replica still replaces it. Its {@link #owner} is a placeholder, so
      * that no log or backup continues it from the original state.

@@ -126,7 +126,7 @@ public final class BucketState {
         groups = new GroupTable(memoryAccount, outbox, appendOrigins, current, legacy);
         handOvers = new SharedMessageTransfer(memoryAccount, sessions, appendOrigins);
         queues = new MessageQueues(memoryAccount, spillIndex, index, sessions, appendOrigins, groups);
-        connections = new SessionCommands(memoryAccount, index, sessions);
+        connections = new SessionCommands(memoryAccount, index, sessions, outbox);
         retained = new RetainedStore(memoryAccount, retainOrigins, index.routes());
         eviction = new OfflineQueueEviction(memoryAccount, sessions, groups);
         memoryAccount.setEviction(eviction::free);
@@ -157,6 +157,9 @@ public final class BucketState {
         spiller.beginBatch(step);
         eventLog.measureBacklog(timeMillis);
         batchOwner = step.owner();
+        if (step.skipsNumbers()) {
+            outbox.skipNumbersTo(DeduplicationId.timedNumber(timeMillis));
+        }
     }
 
     /** Returns the cluster time of the last batch. */
@@ -503,7 +506,7 @@ public final class BucketState {
         return groups;
     }
 
-    SessionTable sessions() {
+    public SessionTable sessions() {
         return sessions;
     }
 

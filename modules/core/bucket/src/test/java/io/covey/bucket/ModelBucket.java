@@ -45,6 +45,10 @@ public final class ModelBucket {
     private List<OutboxEntry> created = new ArrayList<>();
     long lastEpoch;
     private long lastOutboxNumber;
+
+    /** The number to which the first batch has skipped. */
+    long skippedTo;
+
     private long retainedVersion;
     private long now;
 
@@ -137,6 +141,10 @@ public final class ModelBucket {
     /** Sets the time at which the next commands are applied. */
     public void begin(long timeMillis) {
         now = Math.max(now, timeMillis);
+        if (skippedTo == 0) {
+            skippedTo = DeduplicationId.timedNumber(now);
+            lastOutboxNumber = skippedTo;
+        }
         created = new ArrayList<>();
     }
 
@@ -246,7 +254,8 @@ public final class ModelBucket {
             }
             boolean repeated = session.receipts.containsKey(receive.packetId());
             if (!repeated) {
-                session.receipts.put(receive.packetId(), session.nextNumber++);
+                session.receipts.put(receive.packetId(), ++lastOutboxNumber);
+                session.nextNumber = lastOutboxNumber + 1;
             }
             return new Result.Qos2Received(session.receipts.get(receive.packetId()), session.floor(), repeated);
         }

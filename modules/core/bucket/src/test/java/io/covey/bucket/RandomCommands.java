@@ -77,10 +77,10 @@ public final class RandomCommands {
         } else if (kind < 78) {
             return new Command.Subscribe(clientId, epoch, subscriptions());
         }
-        return rare(clientId, epoch, next, nowMillis, kind);
+        return rare(model, clientId, epoch, next, nowMillis, kind);
     }
 
-    private Command rare(String clientId, long epoch, long next, long nowMillis, int kind) {
+    private Command rare(ModelBucket model, String clientId, long epoch, long next, long nowMillis, int kind) {
         if (kind < 80) {
             return new Command.Unsubscribe(clientId, epoch, List.of(filter(), filter()));
         } else if (kind < 82) {
@@ -100,8 +100,10 @@ public final class RandomCommands {
         } else if (kind < 97) {
             return new Command.Tick();
         } else if (kind < 98) {
-            return new Command.FinishOutbox(
-                    LongStream.generate(() -> 1 + random.nextInt(50)).limit(5).toArray());
+            return new Command.FinishOutbox(LongStream.generate(() -> 1 + random.nextInt(50))
+                    .limit(5)
+                    .flatMap(number -> LongStream.of(number, model.skippedTo + number)) // for every format
+                    .toArray());
         }
         return switch (random.nextInt(6)) {
             case 0, 1 -> new Command.CompleteTakeover(clientId, epoch);

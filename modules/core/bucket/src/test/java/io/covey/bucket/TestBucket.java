@@ -12,6 +12,7 @@ import io.covey.bucket.batch.RouteDelta;
 import io.covey.bucket.batch.Spill;
 import io.covey.bucket.chunk.QueuePart;
 import io.covey.bucket.command.Command;
+import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.OutboxEntry;
@@ -106,6 +107,11 @@ public final class TestBucket {
     public TestBucket varyingDormancy(long seed) {
         dormancy = new Random(seed);
         return this;
+    }
+
+    /** Returns the n-th outbox or QoS 2 number of a bucket that began at {@link #START_MILLIS} in the newest format. */
+    public static long number(int n) {
+        return DeduplicationId.timedNumber(START_MILLIS) + n;
     }
 
     public ApplyContext applyContext() {

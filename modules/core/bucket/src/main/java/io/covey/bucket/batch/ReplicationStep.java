@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param spill set if waiting messages are moved to disk after the batch
  * @param delivery the owner's budget; set only if it has delayed a message
  * @param format the bucket's {@link FormatVersion} after the batch
+ * @param skipsNumbers whether the bucket's deduplication numbers skip to the cluster time before the batch; needs
+ *     {@link FormatVersion#TIMED_NUMBERS}
  */
 public record ReplicationStep(
         long owner,
@@ -34,7 +36,8 @@ public record ReplicationStep(
         MemoryPressure pressure,
         @Nullable Spill spill,
         @Nullable DeliveryBudget delivery,
-        int format) {
+        int format,
+        boolean skipsNumbers) {
     /**
      * Means that the owner applied the batch at {@link Batch#timeMillis}. The first release writes this constant
      * instead of a time, so {@code Bucket} applies no batch at exactly this time.
@@ -50,6 +53,9 @@ public record ReplicationStep(
     /** The bit beside the pressure level that announces the format version. */
     private static final int WITH_FORMAT = 0x20;
 
+    /** The bit beside the pressure level for {@link #skipsNumbers}. */
+    private static final int SKIPS_NUMBERS = 0x10;
+
     /** The format version of a step that does not state one. */
     private static final int IMPLIED_FORMAT = 8;
 
@@ -62,12 +68,12 @@ public record ReplicationStep(
             BucketLimits limits,
             long timeMillis,
             MemoryPressure pressure) {
-        this(owner, ownerBefore, before, after, limits, timeMillis, pressure, null, null, FormatVersion.NEWEST);
+        this(owner, ownerBefore, before, after, limits, timeMillis, pressure, null, null, FormatVersion.NEWEST, false);
     }
 
     public ReplicationStep withoutDelivery() {
         return new ReplicationStep(
-                owner, ownerBefore, before, after, limits, timeMillis, pressure, spill, null, format);
+                owner, ownerBefore, before, after, limits, timeMillis, pressure, spill, null, format, skipsNumbers);
     }
 
     /** Returns the time at which the owner applied the batch. Backups and log replay must use the same time. */
@@ -91,6 +97,7 @@ public record ReplicationStep(
                 .u8(pressure.ordinal()
                         | (spill == null ? 0 : WITH_SPILL)
                         | (delivery == null ? 0 : WITH_DELIVERY)
+                        | (skipsNumbers ? SKIPS_NUMBERS : 0)
                         | (format == IMPLIED_FORMAT ? 0 : WITH_FORMAT));
         if (format != IMPLIED_FORMAT) {
             out.u8(format);
@@ -122,8 +129,10 @@ public record ReplicationStep(
         }
         Spill spill = (flags & WITH_SPILL) == 0 ? null : Spill.read(in);
         DeliveryBudget delivery = (flags & WITH_DELIVERY) == 0 ? null : DeliveryBudget.read(in, format);
-        MemoryPressure pressure = MemoryPressure.of(flags & ~(WITH_SPILL | WITH_DELIVERY | WITH_FORMAT));
+        MemoryPressure pressure =
+                MemoryPressure.of(flags & ~(WITH_SPILL | WITH_DELIVERY | WITH_FORMAT | SKIPS_NUMBERS));
+        boolean skips = (flags & SKIPS_NUMBERS) != 0;
         return new ReplicationStep(
-                owner, ownerBefore, before, after, limits, timeMillis, pressure, spill, delivery, format);
+                owner, ownerBefore, before, after, limits, timeMillis, pressure, spill, delivery, format, skips);
     }
 }

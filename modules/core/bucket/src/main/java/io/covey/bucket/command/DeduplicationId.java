@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param source the issuer of the number: {@code c:} and the client id of a persistent session, or {@code o:} and the
  *     partition of an outbox
- * @param incarnation the session's incarnation, since a new session restarts at 1; 0 for an outbox
- * @param number the publish's sequence number, from 1
+ * @param incarnation the session's incarnation, since a new session may restart at 1; 0 for an outbox
+ * @param number the publish's sequence number, which grows with gaps
  * @param floor the low watermark: the lowest unfinished number. No publish below it will be retried
  */
 public record DeduplicationId(String source, long incarnation, long number, long floor) {
@@ -30,6 +30,16 @@ public record DeduplicationId(String source, long incarnation, long number, long
     /** See {@link #rejection}. */
     public static final String REJECTION_SUFFIX = "!";
 
+    /** Exceeds every outbox and QoS 2 number that a bucket assigns without {@link #timedNumber}. */
+    private static final long TIMED_NUMBER_MIN = 1L << 48;
+
+    /**
+     * Exceeds the average rate at which one partition assigns numbers. A much larger value would overflow where a number
+     * is multiplied by the partition count, or by the size of a page of events.
+     */
+    private static final int NUMBERS_PER_MILLISECOND = 256;
+
+    private static final String CLIENT_PREFIX = "c:";
     private static final String LOCK_SOURCE = "a:";
     private static final String RECEIPT_PREFIX = EVENT_PREFIX + "r";
 
@@ -57,9 +67,31 @@ public record DeduplicationId(String source, long incarnation, long number, long
         }
     }
 
+    /** Returns a number above all that a partition has assigned before this cluster time. Replay depends on the value. */
+    public static long timedNumber(long nowMillis) {
+        return TIMED_NUMBER_MIN + nowMillis * NUMBERS_PER_MILLISECOND;
+    }
+
+    /** Returns whether an outbox or QoS 2 number continues from a {@link #timedNumber}. */
+    public static boolean isTimed(long number) {
+        return number >= TIMED_NUMBER_MIN;
+    }
+
+    /** Returns whether this is a client's publish whose number exceeds all earlier ones of its client id, in any session. */
+    public boolean isOrderedAcrossSessions() {
+        if (!isTimed(number)) {
+            return false;
+        }
+        int at = source.startsWith(SINK_PREFIX) ? SINK_PREFIX.length() : 0;
+        for (Deferral deferral : Deferral.values()) {
+            at += source.startsWith(deferral.prefix, at) ? deferral.prefix.length() : 0;
+        }
+        return source.startsWith(CLIENT_PREFIX, at);
+    }
+
     /** Returns the origin of a QoS 2 publish of a persistent session. */
     public static DeduplicationId ofClient(String clientId, long incarnation, long number, long floor) {
-        return new DeduplicationId("c:" + clientId, incarnation, number, floor);
+        return new DeduplicationId(CLIENT_PREFIX + clientId, incarnation, number, floor);
     }
 
     /** Returns the origin of a REST publish whose message id this partition has numbered. */

@@ -88,6 +88,17 @@ public final class DeduplicationTable {
             return Arrays.copyOf(numbers, size);
         }
 
+        /**
+         * Returns whether the publish comes from a session that has replaced this record's. That session has a lower
+         * incarnation if its partition has lost batches. A late publish of an earlier session has a lower number too.
+         */
+        private boolean isReplacedBy(DeduplicationId origin) {
+            return origin.incarnation() > incarnation
+                    || (origin.incarnation() < incarnation
+                            && origin.number() >= (size == 0 ? floor : numbers[size - 1] + 1)
+                            && origin.isOrderedAcrossSessions());
+        }
+
         private boolean contains(long number) {
             return Arrays.binarySearch(numbers, 0, size, number) >= 0;
         }
@@ -123,7 +134,7 @@ public final class DeduplicationTable {
     /** Returns whether the publish is a duplicate, or a late one from an earlier session of the same client. */
     public boolean isDuplicate(DeduplicationId origin) {
         SourceRecord seen = find(origin.source());
-        if (seen == null || origin.incarnation() > seen.incarnation) {
+        if (seen == null || seen.isReplacedBy(origin)) {
             return false;
         }
         return origin.incarnation() < seen.incarnation
@@ -135,13 +146,14 @@ public final class DeduplicationTable {
     public boolean isFinished(DeduplicationId origin) {
         SourceRecord seen = find(origin.source());
         return seen != null
+                && !seen.isReplacedBy(origin)
                 && (origin.incarnation() < seen.incarnation
                         || (origin.incarnation() == seen.incarnation && origin.number() < seen.floor));
     }
 
     public void record(DeduplicationId origin, long nowMillis) {
         SourceRecord seen = remove(origin.source());
-        if (seen == null || seen.incarnation < origin.incarnation()) {
+        if (seen == null || seen.isReplacedBy(origin)) {
             seen = new SourceRecord(origin.incarnation(), origin.floor());
         }
         seen.raiseFloor(origin.floor());

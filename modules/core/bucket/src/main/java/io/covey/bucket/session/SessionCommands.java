@@ -1,6 +1,7 @@
 package io.covey.bucket.session;
 
 import io.covey.bucket.command.Command;
+import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.command.Result;
@@ -11,6 +12,7 @@ import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.MemoryShare;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.event.ClientEvent;
+import io.covey.bucket.outbox.Outbox;
 import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.protocol.topic.EventKind;
 import io.covey.routing.Subscription;
@@ -28,12 +30,14 @@ public final class SessionCommands {
     private final MemoryAccount memoryAccount;
     private final SubscriptionIndex index;
     private final SessionTable sessions;
+    private final Outbox outbox;
     private final EventRecorder events;
 
-    public SessionCommands(MemoryAccount memoryAccount, SubscriptionIndex index, SessionTable sessions) {
+    public SessionCommands(MemoryAccount memoryAccount, SubscriptionIndex index, SessionTable sessions, Outbox outbox) {
         this.memoryAccount = memoryAccount;
         this.index = index;
         this.sessions = sessions;
+        this.outbox = outbox;
         this.events = sessions.events();
     }
 
@@ -154,9 +158,21 @@ public final class SessionCommands {
         if (known != 0) { // [MQTT-4.3.3-10]
             return new Result.Qos2Received(known, receipts.floor(), true);
         }
-        long number = receipts.add(receive.packetId());
+        long number = assignNumber(receipts, receive.packetId());
         sessions.update(durable.session());
         return new Result.Qos2Received(number, receipts.floor(), false);
+    }
+
+    /**
+     * Numbers a new QoS 2 publish. Timed numbers share the outbox's counter, so that they grow across the sessions of a
+     * client id and across lost batches, without a visit to each session [exactly once].
+     */
+    private long assignNumber(InboundQos2State receipts, int packetId) {
+        if (DeduplicationId.isTimed(outbox.lastNumber())) {
+            receipts.skipNumbersTo(outbox.lastNumber() + 1);
+            outbox.skipNumbersTo(receipts.nextNumber());
+        }
+        return receipts.add(packetId);
     }
 
     public Result release(Command.ReleaseQos2 release) {

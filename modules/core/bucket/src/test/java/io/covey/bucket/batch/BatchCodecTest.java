@@ -334,7 +334,8 @@ class BatchCodecTest {
                     pressure,
                     new Spill(1L << 40, Integer.MAX_VALUE),
                     new DeliveryBudget(1L << 40, 7, 3),
-                    FormatVersion.NEWEST);
+                    FormatVersion.NEWEST,
+                    pressure.ordinal() % 2 == 0);
             ByteWriter out = new ByteWriter(16);
             step.write(out);
 

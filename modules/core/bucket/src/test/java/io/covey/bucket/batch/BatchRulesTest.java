@@ -15,6 +15,7 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionSelection;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.BucketVersion;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.routing.ShardAddress;
@@ -44,7 +45,18 @@ class BatchRulesTest {
     }
 
     private static ReplicationStep step(long owner, long ownerBefore, BucketVersion before, BucketVersion after) {
-        return new ReplicationStep(owner, ownerBefore, before, after, BucketLimits.DEFAULT, TIME, MemoryPressure.ALL);
+        return new ReplicationStep(
+                owner,
+                ownerBefore,
+                before,
+                after,
+                BucketLimits.DEFAULT,
+                TIME,
+                MemoryPressure.ALL,
+                null,
+                null,
+                FormatVersion.NEWEST,
+                owner != ownerBefore);
     }
 
     private static BatchOutcome.Applied applied(BatchOutcome outcome) {

@@ -1,5 +1,6 @@
 package io.covey.bucket.deduplication;
 
+import static io.covey.bucket.TestBucket.number;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.bucket.TestBucket;
@@ -48,9 +49,9 @@ class ExactlyOnceTest {
 
     @Test
     void aPacketIdentifierGetsANumberAndARepeatGetsTheSame() { // [MQTT-4.3.3-10]
-        assertThat(receive(7)).isEqualTo(new Result.Qos2Received(1, 1, false));
-        assertThat(receive(9)).isEqualTo(new Result.Qos2Received(2, 1, false));
-        assertThat(receive(7)).isEqualTo(new Result.Qos2Received(1, 1, true));
+        assertThat(receive(7)).isEqualTo(new Result.Qos2Received(number(1), number(1), false));
+        assertThat(receive(9)).isEqualTo(new Result.Qos2Received(number(2), number(1), false));
+        assertThat(receive(7)).isEqualTo(new Result.Qos2Received(number(1), number(1), true));
     }
 
     @Test
@@ -59,12 +60,12 @@ class ExactlyOnceTest {
         receive(8);
         receive(9);
 
-        assertThat(release(8)).isEqualTo(new Result.Qos2Released(true, 2, 1));
-        assertThat(release(7)).isEqualTo(new Result.Qos2Released(true, 1, 3));
-        assertThat(release(7)).isEqualTo(new Result.Qos2Released(false, 0, 3));
-        assertThat(receive(7)).isEqualTo(new Result.Qos2Received(4, 3, false));
+        assertThat(release(8)).isEqualTo(new Result.Qos2Released(true, number(2), number(1)));
+        assertThat(release(7)).isEqualTo(new Result.Qos2Released(true, number(1), number(3)));
+        assertThat(release(7)).isEqualTo(new Result.Qos2Released(false, 0, number(3)));
+        assertThat(receive(7)).isEqualTo(new Result.Qos2Received(number(4), number(3), false));
         release(9);
-        assertThat(release(7)).isEqualTo(new Result.Qos2Released(true, 4, 5));
+        assertThat(release(7)).isEqualTo(new Result.Qos2Released(true, number(4), number(5)));
     }
 
     @Test
@@ -77,11 +78,11 @@ class ExactlyOnceTest {
 
         Result.SessionOpened opened = bucket.connect("publisher");
 
-        assertThat(opened.received()).containsExactly(new Result.PendingPubrel(8, 2));
+        assertThat(opened.received()).containsExactly(new Result.PendingPubrel(8, number(2)));
         assertThat(bucket.answer(new Command.ReceiveQos2("publisher", opened.epoch(), 8)))
-                .isEqualTo(new Result.Qos2Received(2, 2, true));
+                .isEqualTo(new Result.Qos2Received(number(2), number(2), true));
         assertThat(bucket.answer(new Command.ReceiveQos2("publisher", opened.epoch(), 9)))
-                .isEqualTo(new Result.Qos2Received(3, 2, false));
+                .isEqualTo(new Result.Qos2Received(number(3), number(2), false));
     }
 
     @Test

@@ -12,18 +12,25 @@ import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.QoS;
 import io.covey.routing.ShardAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A partition resumes from an earlier state, while another keeps its deduplication records [exactly once]. */
 @NullMarked
 class LostBatchesTest {
     private static final String PUBLISHER = "publisher";
 
-    private final TestBucket target = new TestBucket();
+    private TestBucket target = new TestBucket();
     private TestBucket source = new TestBucket();
+    private int lastPacketId;
 
     enum Loss {
         WILL_AFTER_EMPTY,
@@ -38,7 +45,8 @@ class LostBatchesTest {
 
     @ParameterizedTest
     @EnumSource
-    void theEarlierStateItselfReusesIds(Loss loss) {
+    void theEarlierStateItselfReusesIdsInEarlierFormats(Loss loss) {
+        source.format = FormatVersion.TIMED_NUMBERS - 1;
         resume(loseBatches(loss));
 
         assertThat(publish(loss)).isFalse();
@@ -55,12 +63,127 @@ class LostBatchesTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void aRestartNeedsNoCopy(Loss loss) {
+        resume(loseBatches(loss));
+
+        assertThat(publish(loss)).isTrue();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aRestartSkipsTheNumbersOfAnEarlierFormat(Loss loss) {
+        source.format = FormatVersion.TIMED_NUMBERS - 1;
+        resume(loseBatches(loss));
+        source.format = FormatVersion.TIMED_NUMBERS;
+
+        assertThat(publish(loss)).isTrue();
+    }
+
     @Test
-    void unfinishedPublishesKeepTheirIds() {
+    void aReplacedSessionPublishesAgainAndAdvancesItsWatermark() {
+        source.connect(PUBLISHER);
+        Bucket older = TestBucket.copy(source.owner, source.limits);
+        DeduplicationId lost = receive(source.open(PUBLISHER, true, 600));
+        assertThat(append(lost)).isTrue();
+        source.advanceSeconds(1);
+        resume(older);
+
+        Result.SessionOpened opened = source.connect(PUBLISHER);
+        DeduplicationId returned = receive(opened);
+
+        assertThat(returned.incarnation()).isLessThan(lost.incarnation());
+        assertThat(append(returned)).isTrue();
+        assertThat(append(returned)).isFalse();
+        Result.Qos2Released released = source.run(new Command.ReleaseQos2(PUBLISHER, opened.epoch(), 1));
+        target.run(new Command.AdvanceWatermark(returned.source(), returned.incarnation(), released.floor()));
+        target.nowMillis += DeduplicationTable.IDLE_MILLIS;
+        target.tick();
+        assertThat(append(returned)).as("the record has expired").isTrue();
+    }
+
+    @Test
+    void aLatePublishOfAReplacedSessionStaysADuplicate() {
+        DeduplicationId late = receive(source.connect(PUBLISHER));
+        DeduplicationId current = receive(source.open(PUBLISHER, true, 600));
+
+        assertThat(append(current)).isTrue();
+        assertThat(append(late)).isFalse();
+        assertThat(append(current)).isFalse();
+    }
+
+    @Test
+    void onlyTheNumbersOfClientsAreOrderedAcrossSessions() {
+        long timed = DeduplicationId.timedNumber(1);
+        DeduplicationId client = DeduplicationId.ofClient(PUBLISHER, 1, timed, timed);
+
+        assertThat(client.withNumber(timed >> 1).isOrderedAcrossSessions()).isFalse();
+        assertThat(DeduplicationId.ofEvent(0, 1, timed).isOrderedAcrossSessions())
+                .isFalse();
+        for (DeduplicationId.Deferral deferral : DeduplicationId.Deferral.values()) {
+            String ofSink = DeduplicationId.SINK_PREFIX + deferral.of(client.source());
+            assertThat(deferral.of(client).isOrderedAcrossSessions()).isTrue();
+            assertThat(new DeduplicationId(ofSink, 1, timed, timed).isOrderedAcrossSessions())
+                    .isTrue();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void newMessagesArriveOnceAfterEachPartitionLosesARandomSuffix(int seed) {
+        Random random = new Random(seed);
+        for (int restart = 0; restart < 4; restart++) {
+            List<Bucket> sources = new ArrayList<>(List.of(TestBucket.copy(source.owner, source.limits)));
+            List<Bucket> targets = new ArrayList<>(List.of(TestBucket.copy(target.owner, target.limits)));
+            for (int i = 0; i < 8; i++) {
+                publishRandomly(random, () -> {
+                    sources.add(TestBucket.copy(source.owner, source.limits));
+                    targets.add(TestBucket.copy(target.owner, target.limits));
+                });
+            }
+            source.nowMillis += 1 + random.nextInt(1_000);
+            resume(sources.get(random.nextInt(sources.size())));
+            target = restarted(target, targets.get(random.nextInt(targets.size())));
+        }
+    }
+
+    static IntStream seeds() {
+        return IntStream.range(0, 40);
+    }
+
+    /** Publishes and retries a will or a QoS 2 message, which may stay unfinished. */
+    private void publishRandomly(Random random, Runnable afterBatch) {
+        DeduplicationId origin;
+        Command finish;
+        if (random.nextInt(3) == 0) {
+            origin = addWill();
+            finish = new Command.FinishOutbox(new long[] {origin.number()});
+        } else {
+            Result.SessionOpened opened = source.open(PUBLISHER, random.nextInt(3) == 0, 600);
+            afterBatch.run();
+            origin = receive(opened, ++lastPacketId);
+            assertThat(receive(opened, lastPacketId)).isEqualTo(origin);
+            finish = new Command.ReleaseQos2(PUBLISHER, opened.epoch(), lastPacketId);
+        }
+        afterBatch.run();
+        assertThat(append(origin)).as("%s", origin).isTrue();
+        assertThat(append(origin)).as("retry of %s", origin).isFalse();
+        afterBatch.run();
+        if (random.nextInt(4) > 0) {
+            source.run(finish);
+            afterBatch.run();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void unfinishedPublishesKeepTheirIds(boolean forced) {
         DeduplicationId will = addWill();
         DeduplicationId received = receive(source.connect(PUBLISHER));
+        source.advanceSeconds(1);
 
-        resume(source.owner.copyAfterLoss(source.nowMillis));
+        resume(forced ? source.owner.copyAfterLoss(source.nowMillis) : source.owner);
 
         assertThat(DeduplicationId.ofOutbox(0, source.tick().get(0))).isEqualTo(will);
         assertThat(receive(source.connect(PUBLISHER))).isEqualTo(received);
@@ -80,6 +203,7 @@ class LostBatchesTest {
 
     @Test
     void dormantSessionsSkipNumbersToo() {
+        source.format = FormatVersion.TIMED_NUMBERS - 1;
         int sessions = 500; // more than a replica keeps decoded
         for (int i = 0; i < sessions; i++) {
             source.closeQuietly("c" + i, source.openQuietly("c" + i, 600).epoch());
@@ -109,13 +233,18 @@ class LostBatchesTest {
     }
 
     private void resume(Bucket state) {
+        source = restarted(source, state);
+    }
+
+    private static TestBucket restarted(TestBucket before, Bucket state) {
         TestBucket resumed = new TestBucket();
         resumed.owner = state;
         resumed.backup = TestBucket.copy(state, resumed.limits);
-        resumed.sender = new ShardAddress(source.sender.node() + 1, 0);
-        resumed.nowMillis = source.nowMillis;
-        resumed.format = source.format;
-        source = resumed;
+        resumed.sender = new ShardAddress(before.sender.node() + 1, 0);
+        resumed.self = before.self + 1;
+        resumed.nowMillis = before.nowMillis;
+        resumed.format = before.format;
+        return resumed;
     }
 
     /** Completes a publish of the source, and returns whether the target has queued it. */
@@ -130,6 +259,10 @@ class LostBatchesTest {
             source.run(new Command.ReleaseQos2(PUBLISHER, opened.epoch(), 1));
             source.close(PUBLISHER, opened.epoch());
         }
+        return append(origin);
+    }
+
+    private boolean append(DeduplicationId origin) {
         Result.Appended appended =
                 target.run(new Command.Append(target.message("t", "m", QoS.EXACTLY_ONCE), PUBLISHER, origin));
         return appended.matched() == 1;
@@ -146,7 +279,11 @@ class LostBatchesTest {
     }
 
     private DeduplicationId receive(Result.SessionOpened opened) {
-        Result.Qos2Received received = source.run(new Command.ReceiveQos2(PUBLISHER, opened.epoch(), 1));
+        return receive(opened, 1);
+    }
+
+    private DeduplicationId receive(Result.SessionOpened opened, int packetId) {
+        Result.Qos2Received received = source.run(new Command.ReceiveQos2(PUBLISHER, opened.epoch(), packetId));
         return DeduplicationId.ofClient(PUBLISHER, opened.incarnation(), received.number(), received.floor());
     }
 }

@@ -373,7 +373,7 @@ class LimitsTest {
                 bucket.message("a", "m", QoS.EXACTLY_ONCE), "p", DeduplicationId.ofClient("p", 1, 1, 1)));
         bucket.run(new Command.AdvanceWatermark("c:p", 1, 2));
         bucket.close("c", epoch, true, -1);
-        bucket.run(new Command.FinishOutbox(new long[] {1}));
+        bucket.run(new Command.FinishOutbox(new long[] {bucket.outbox.get(0).number()}));
         assertThat(bucket.owner.statistics().bytes()).isPositive();
         bucket.advanceSeconds(3600);
         bucket.tick();

@@ -54,7 +54,8 @@ class FormatVersionTest {
                         MemoryPressure.ALL,
                         null,
                         null,
-                        FormatVersion.NEWEST + 1)
+                        FormatVersion.NEWEST + 1,
+                        false)
                 .write(out);
 
         assertThatThrownBy(() -> ReplicationStep.read(new ByteReader(out.toByteArray())))

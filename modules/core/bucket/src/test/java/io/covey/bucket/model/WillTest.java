@@ -3,6 +3,7 @@ package io.covey.bucket.model;
 import static io.covey.bucket.TestBucket.NEVER_EXPIRES;
 import static io.covey.bucket.TestBucket.NODE_A;
 import static io.covey.bucket.TestBucket.SHARD_B;
+import static io.covey.bucket.TestBucket.number;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.bucket.TestBucket;
@@ -46,8 +47,8 @@ class WillTest {
         bucket.close("c", epoch, true, -1);
 
         assertThat(published()).singleElement().satisfies(entry -> {
-            assertThat(entry.number()).isEqualTo(1);
-            assertThat(entry.lowest()).isEqualTo(1);
+            assertThat(entry.number()).isEqualTo(number(1));
+            assertThat(entry.lowest()).isEqualTo(number(1));
             assertThat(TestBucket.will(entry).clientId()).isEqualTo("c");
             assertThat(TestBucket.will(entry).message().topic()).isEqualTo("w/c");
         });
@@ -175,10 +176,10 @@ class WillTest {
     void theNewConnectionsOwnWillStaysWithIt() {
         connect("c", NEVER_EXPIRES, 0);
         long epoch = connect("c", NEVER_EXPIRES, 0);
-        assertThat(published()).extracting(OutboxEntry::number).containsExactly(1L);
+        assertThat(published()).extracting(OutboxEntry::number).containsExactly(number(1));
 
         bucket.close("c", epoch, true, -1);
-        assertThat(published()).extracting(OutboxEntry::number).containsExactly(1L, 2L);
+        assertThat(published()).extracting(OutboxEntry::number).containsExactly(number(1), number(2));
     }
 
     @Test
@@ -224,18 +225,18 @@ class WillTest {
         for (int i = 1; i <= 3; i++) {
             bucket.close("c" + i, connect("c" + i, 60, 0), true, -1);
         }
-        bucket.run(new Command.FinishOutbox(new long[] {1, 99}));
+        bucket.run(new Command.FinishOutbox(new long[] {number(1), number(99)}));
         bucket.restart();
 
         List<OutboxEntry> open = bucket.tick();
 
-        assertThat(open).extracting(OutboxEntry::number).containsExactly(2L, 3L);
-        assertThat(open).extracting(OutboxEntry::lowest).containsExactly(2L, 2L);
-        bucket.run(new Command.FinishOutbox(new long[] {2, 3, 2}));
+        assertThat(open).extracting(OutboxEntry::number).containsExactly(number(2), number(3));
+        assertThat(open).extracting(OutboxEntry::lowest).containsExactly(number(2), number(2));
+        bucket.run(new Command.FinishOutbox(new long[] {number(2), number(3), number(2)}));
         assertThat(bucket.tick()).isEmpty();
         bucket.close("c4", connect("c4", 60, 0), true, -1);
-        assertThat(published()).extracting(OutboxEntry::number).containsExactly(4L);
-        assertThat(published()).extracting(OutboxEntry::lowest).containsExactly(4L);
+        assertThat(published()).extracting(OutboxEntry::number).containsExactly(number(4));
+        assertThat(published()).extracting(OutboxEntry::lowest).containsExactly(number(4));
     }
 
     @Test
@@ -243,24 +244,24 @@ class WillTest {
         bucket.close("c", connect("c", 0, 0), true, -1);
         bucket.close("other", connect("other", 0, 0), true, -1);
         long epoch = connect("c", 0, 0);
-        assertThat(published()).extracting(OutboxEntry::number).containsExactly(1L);
+        assertThat(published()).extracting(OutboxEntry::number).containsExactly(number(1));
         bucket.close("c", epoch, true, -1);
         assertThat(published())
                 .as("who publishes the second one")
                 .extracting(OutboxEntry::number)
-                .containsExactly(1L, 3L);
+                .containsExactly(number(1), number(3));
         bucket.restart();
 
         connect("c", 0, 0);
 
-        assertThat(published()).extracting(OutboxEntry::number).containsExactly(1L, 3L);
-        assertThat(published()).extracting(OutboxEntry::lowest).containsOnly(1L);
-        bucket.run(new Command.FinishOutbox(new long[] {1, 3}));
+        assertThat(published()).extracting(OutboxEntry::number).containsExactly(number(1), number(3));
+        assertThat(published()).extracting(OutboxEntry::lowest).containsOnly(number(1));
+        bucket.run(new Command.FinishOutbox(new long[] {number(1), number(3)}));
         connect("c", 0, 0);
         assertThat(published())
                 .as("its connection was taken over")
                 .extracting(OutboxEntry::number)
-                .containsExactly(4L);
+                .containsExactly(number(4));
     }
 
     @Test
@@ -275,6 +276,6 @@ class WillTest {
                 .hasSize(256)
                 .first()
                 .extracting(OutboxEntry::number)
-                .isEqualTo(1L);
+                .isEqualTo(number(1));
     }
 }

@@ -1,5 +1,6 @@
 package io.covey.bucket.move;
 
+import static io.covey.bucket.TestBucket.number;
 import static io.covey.bucket.TestBucket.sequences;
 import static io.covey.bucket.TestBucket.texts;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -112,7 +113,7 @@ class QueueMovesTest {
         start(source, 1);
         addWill("later");
 
-        assertThat(source.tick()).map(OutboxEntry::number).containsExactlyInAnyOrder(1L, 2L, 3L);
+        assertThat(source.tick()).map(OutboxEntry::number).containsExactlyInAnyOrder(number(1), number(2), number(3));
     }
 
     private void addWill(String clientId) {

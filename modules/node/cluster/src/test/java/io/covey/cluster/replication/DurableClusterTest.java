@@ -216,7 +216,7 @@ class DurableClusterTest {
         assertHeld(versions);
         for (int partition = 0; partition < TestMember.PARTITIONS; partition++) {
             long number = Replicas.of(
-                    members, partition, 0, bucket -> bucket.state().outbox().lastNumber());
+                    members, partition, 0, bucket -> bucket.state().sessions().lastEpoch());
             assertThat(number).isGreaterThan(Integer.MAX_VALUE);
         }
     }
