@@ -168,6 +168,7 @@ final class Shard implements ShardLifecycle {
     private final WillQueues willQueues;
 
     private final SessionOwnership<ShardConnection> ownership;
+    private final MoveDelivery moves;
     private final OutboxDelivery outbox;
     private final ConnectionParts parts;
 
@@ -274,12 +275,13 @@ final class Shard implements ShardLifecycle {
         this.pipelines = new PublishPipeline.Context(clock, wheel, status, limits, lanes, admission, path, willQueues);
         this.delayedPublisher = new DelayedPublisher(publishing, limits, admission);
         this.ownership = new SessionOwnership<>(self, loop, status, link, state, clock, registry, wills);
+        this.moves = new MoveDelivery(lanes, loads);
         this.outbox = new OutboxDelivery(
                 loop,
                 state,
                 lanes,
                 hints,
-                new MoveDelivery(lanes, loads),
+                moves,
                 legacy,
                 new WillDelivery(wills, willQueues, dispatchedWills),
                 delayedPublisher,
@@ -416,7 +418,7 @@ final class Shard implements ShardLifecycle {
     }
 
     OperatorChanges changes() {
-        return new OperatorChanges(loop, status, limits, lanes, retainedReads, hints, loads, clients(), tenants);
+        return new OperatorChanges(loop, status, limits, lanes, retainedReads, hints, moves, clients(), tenants);
     }
 
     private BucketQueries queries() {

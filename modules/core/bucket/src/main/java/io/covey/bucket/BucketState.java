@@ -300,7 +300,7 @@ public final class BucketState {
             case FIND_SESSIONS -> ranked.find((MaintenanceCommand.FindSessions) command, nowMillis);
             case READ_QUEUE -> queries.read((MaintenanceCommand.ReadQueue) command);
             case PURGE_QUEUE -> queries.remove((MaintenanceCommand.PurgeQueue) command);
-            case START_MOVE -> moves.start((MaintenanceCommand.StartMove) command, nowMillis);
+            case START_MOVE -> moves.start((MaintenanceCommand.StartMove) command);
             case APPEND_MOVED -> moves.append((MaintenanceCommand.AppendMoved) command, nowMillis);
             case FINISH_MOVE -> moves.finish((MaintenanceCommand.FinishMove) command, nowMillis);
             case FIND_RETAINED -> retained.read((MaintenanceCommand.FindRetained) command, nowMillis);

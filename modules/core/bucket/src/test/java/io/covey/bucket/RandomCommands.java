@@ -223,7 +223,7 @@ public final class RandomCommands {
                 new MaintenanceCommand.AppendMoved(
                         clientId,
                         List.of(new SpilledEntry(message(nowMillis, 1), 1, new int[0], 0)),
-                        DeduplicationId.ofMove(0, 1 + random.nextInt(50), 1));
+                        DeduplicationId.ofOutbox(0, 1 + random.nextInt(50), 1));
             default -> new MaintenanceCommand.FinishMove(1 + random.nextInt(20), random.nextBoolean());
         };
     }

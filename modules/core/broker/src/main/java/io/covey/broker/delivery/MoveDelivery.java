@@ -41,7 +41,7 @@ public final class MoveDelivery {
     public void deliver(OutboxEntry entry, Consumer<Status> done) {
         OutboxEffect.MoveMessages move = (OutboxEffect.MoveMessages) entry.effect();
         int source = lanes.partitionOfClient(move.from());
-        DeduplicationId origin = DeduplicationId.ofMove(source, move.number(), move.floor());
+        DeduplicationId origin = DeduplicationId.ofOutbox(source, entry);
         Command append = new MaintenanceCommand.AppendMoved(move.to(), forTarget(move), origin);
         submit(lanes.partitionOfClient(move.to()), append, appended -> {
             Status status = statusOf(appended);

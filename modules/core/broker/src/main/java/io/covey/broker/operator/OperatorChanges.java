@@ -2,7 +2,6 @@ package io.covey.broker.operator;
 
 import io.covey.broker.delivery.HintRouter;
 import io.covey.broker.delivery.MoveDelivery;
-import io.covey.broker.delivery.QueueLoads;
 import io.covey.broker.lane.Lanes;
 import io.covey.broker.retained.RetainedReads;
 import io.covey.broker.runtime.ShardLimits;
@@ -37,7 +36,7 @@ public final class OperatorChanges {
             Lanes lanes,
             RetainedReads retainedReads,
             HintRouter hints,
-            QueueLoads loads,
+            MoveDelivery moves,
             ClientSearch clients,
             ShardTenants tenants) {
         this.loop = loop;
@@ -46,7 +45,7 @@ public final class OperatorChanges {
         this.lanes = lanes;
         this.retainedReads = retainedReads;
         this.hints = hints;
-        this.moves = new MoveDelivery(lanes, loads);
+        this.moves = moves;
         this.clients = clients;
         this.tenants = tenants;
     }

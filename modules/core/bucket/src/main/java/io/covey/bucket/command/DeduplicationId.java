@@ -130,11 +130,6 @@ public record DeduplicationId(String source, long incarnation, long number, long
         return new DeduplicationId("o:" + partition, 0, number, lowest);
     }
 
-    /** Returns the origin of a step of a move from a session in this partition. */
-    public static DeduplicationId ofMove(int partition, long number, long floor) {
-        return new DeduplicationId("q:" + partition, 0, number, floor);
-    }
-
     /**
      * Returns the origin of a client event. Its low watermark is its own number, so a target that has it also drops
      * every earlier event of the partition, and a late second attempt cannot reorder them [ordered events]. The time

@@ -166,13 +166,10 @@ public sealed interface OutboxEffect {
      * Moves messages from one session's queue to another's, with {@link MaintenanceCommand.AppendMoved} and then
      * {@link MaintenanceCommand.FinishMove}.
      *
-     * @param number the number in its {@link DeduplicationId#ofMove}
-     * @param floor the lowest number of the bucket's unfinished moves when this one began
      * @param inFlight the sequences of the first entries. These are copies of dispatched messages, which keep their
      *     Packet Identifiers in the source until the target has them
      */
-    record MoveMessages(
-            String from, String to, long number, long floor, List<SpilledEntry> entries, List<Long> inFlight)
+    record MoveMessages(String from, String to, List<SpilledEntry> entries, List<Long> inFlight)
             implements OutboxEffect {
         @Override
         public List<Message> messages() {
@@ -188,7 +185,7 @@ public sealed interface OutboxEffect {
 
         @Override
         public void write(ByteWriter out) {
-            out.u8(11).string(from).string(to).varLong(number).varLong(floor);
+            out.u8(11).string(from).string(to);
             ListCodec.write(entries, (writer, entry) -> entry.write(writer), out);
             ListCodec.write(inFlight, ByteWriter::varLong, out);
         }
@@ -269,8 +266,6 @@ public sealed interface OutboxEffect {
                 new MoveMessages(
                         in.string(),
                         in.string(),
-                        in.varLong(),
-                        in.varLong(),
                         ListCodec.read(in, SpilledEntry::read),
                         ListCodec.read(in, ByteReader::varLong));
             default -> throw new UnknownFormatException("an outbox effect", tag, 11);

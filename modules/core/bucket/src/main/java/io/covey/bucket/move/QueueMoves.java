@@ -31,12 +31,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A client id has at most one such entry. That keeps the steps of concurrent moves in order, and bounds the outbox.
  */
 public final class QueueMoves {
-    /**
-     * The numbers of moves follow the time. Those of the outbox restart when a partition is salvaged, and a target would
-     * then discard new messages as duplicates.
-     */
-    private static final long NUMBERS_PER_MILLISECOND = 1 << 20;
-
     private final MemoryAccount memoryAccount;
     private final SpillIndex spillIndex;
     private final SessionTable sessions;
@@ -56,7 +50,7 @@ public final class QueueMoves {
         this.origins = origins;
     }
 
-    public Result start(MaintenanceCommand.StartMove start, long nowMillis) {
+    public Result start(MaintenanceCommand.StartMove start) {
         SessionState session = sessions.find(start.from());
         DurableState source = session == null ? null : session.durable();
         int messages = source == null ? 0 : source.queue().messages();
@@ -76,9 +70,7 @@ public final class QueueMoves {
                     : new Result.MoveStarted(true, messages, false, null);
         }
         sessions.pauseForMove(source);
-        long number = nowMillis * NUMBERS_PER_MILLISECOND + outbox.lastNumber() + 1;
-        long floor = Math.min(number, outbox.lowestMoveNumber());
-        outbox.addUnlisted(new OutboxEffect.MoveMessages(start.from(), start.to(), number, floor, entries, inFlight));
+        outbox.addUnlisted(new OutboxEffect.MoveMessages(start.from(), start.to(), entries, inFlight));
         return new Result.MoveStarted(true, messages, false, outbox.findMove(start.from()));
     }
 

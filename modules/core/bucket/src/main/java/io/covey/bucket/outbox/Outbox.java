@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -228,14 +230,6 @@ public final class Outbox {
                 : new OutboxEntry(number, entries.firstKey(), Objects.requireNonNull(entries.get(number)));
     }
 
-    /** Returns the lowest {@link OutboxEffect.MoveMessages#number} of the unfinished moves, or {@link Long#MAX_VALUE}. */
-    public long lowestMoveNumber() {
-        return moves.values().stream()
-                .mapToLong(number -> ((OutboxEffect.MoveMessages) Objects.requireNonNull(entries.get(number))).number())
-                .min()
-                .orElse(Long.MAX_VALUE);
-    }
-
     private static long bytes(OutboxEffect effect) {
         return ENTRY_BYTES + effect.bytes();
     }
@@ -292,28 +286,29 @@ public final class Outbox {
         if (entries.isEmpty()) {
             return List.of();
         }
-        List<OutboxEntry> list = oldest(false);
-        if (!moves.isEmpty()) {
-            list.addAll(oldest(true));
-        }
+        List<OutboxEntry> list = new ArrayList<>();
+        addPage(entries.keySet().stream().filter(number -> !isMove(number)), list);
+        addPage(moves.values().stream().sorted(), list);
         return list;
     }
 
-    private List<OutboxEntry> oldest(boolean ofMoves) {
+    private boolean isMove(long number) {
+        return entries.get(number) instanceof OutboxEffect.MoveMessages;
+    }
+
+    private void addPage(Stream<Long> numbers, List<OutboxEntry> list) {
         long lowest = entries.firstKey();
         long bytes = 0;
-        List<OutboxEntry> list = new ArrayList<>();
-        for (Map.Entry<Long, OutboxEffect> entry : entries.entrySet()) {
-            if ((entry.getValue() instanceof OutboxEffect.MoveMessages) != ofMoves) {
-                continue;
-            }
-            bytes += bytes(entry.getValue());
-            if (!list.isEmpty() && (list.size() >= LISTED_MAX || bytes > LISTED_BYTES_MAX)) {
+        int count = 0;
+        for (Iterator<Long> each = numbers.iterator(); count < LISTED_MAX && each.hasNext(); count++) {
+            long number = each.next();
+            OutboxEffect effect = Objects.requireNonNull(entries.get(number));
+            bytes += bytes(effect);
+            if (count > 0 && bytes > LISTED_BYTES_MAX) {
                 break;
             }
-            list.add(new OutboxEntry(entry.getKey(), lowest, entry.getValue()));
+            list.add(new OutboxEntry(number, lowest, effect));
         }
-        return list;
     }
 
     /** Returns the next page of the wills that no shard is publishing, oldest first. */

@@ -53,32 +53,15 @@ public final class OutboxRedistribution {
             target = Partitions.ofClient(move.to(), change.after());
         }
         if (change.isUnchanged()) {
-            DeduplicationId origin = originOf(partition, number, effect);
-            inFlight.add(origin, origin, target);
+            inFlight.add(before, before, target);
         } else if (!(effect instanceof OutboxEffect.OfferToConnection
                 || effect instanceof OutboxEffect.PublishEvents)) {
             // An offered message returns to its group, and a page of events to the event logs.
             int home = partitionOf(before, effect);
             long renumbered = ++lastOutboxNumbers[home];
             outboxNumbers.put(before, renumbered);
-            inFlight.add(
-                    originOf(partition, number, effect),
-                    originOf(home, renumbered, withNewNumber(effect, renumbered)),
-                    target);
+            inFlight.add(before, DeduplicationId.ofOutbox(home, renumbered, 0), target);
         }
-    }
-
-    private static DeduplicationId originOf(int partition, long number, OutboxEffect effect) {
-        return effect instanceof OutboxEffect.MoveMessages move
-                ? DeduplicationId.ofMove(partition, move.number(), 0)
-                : DeduplicationId.ofOutbox(partition, number, 0);
-    }
-
-    /** Gives a move the number of its new entry, because moves from several former partitions may have equal ones. */
-    private static OutboxEffect withNewNumber(OutboxEffect effect, long number) {
-        return effect instanceof OutboxEffect.MoveMessages move
-                ? new OutboxEffect.MoveMessages(move.from(), move.to(), number, 0, move.entries(), move.inFlight())
-                : effect;
     }
 
     /** Returns the new partition of the session or group that has created an outbox entry. */
@@ -116,7 +99,7 @@ public final class OutboxRedistribution {
             Long renumbered = outboxNumbers.get(before);
             if (renumbered != null) {
                 OutboxEffect changed = withNewIncarnation(effect, transferQueues.containsKey(before));
-                section.add(partitionOf(before, effect), Map.entry(renumbered, withNewNumber(changed, renumbered)));
+                section.add(partitionOf(before, effect), Map.entry(renumbered, changed));
             }
         });
         return section;

@@ -194,7 +194,7 @@ final class CommandSamples extends Samples<Command> {
         add(new MaintenanceCommand.PinQueue("c"));
         add(new MaintenanceCommand.StartMove("c", "d", 301, true));
         add(new MaintenanceCommand.AppendMoved(
-                "d", List.of(new SpilledEntry(message, 6, new int[] {301}, 0)), DeduplicationId.ofMove(3, 303, 302)));
+                "d", List.of(new SpilledEntry(message, 6, new int[] {301}, 0)), DeduplicationId.ofOutbox(3, 303, 302)));
         add(new MaintenanceCommand.FinishMove(301, true));
         add(new MaintenanceCommand.IndexRetained());
         add(new MaintenanceCommand.TrimTenant("acme", 301, 302));

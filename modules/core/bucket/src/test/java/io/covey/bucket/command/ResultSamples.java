@@ -118,7 +118,7 @@ final class ResultSamples extends Samples<Result> {
         ClientEvent event = new ClientEvent(303, "c", 304, "n", CLIENT, new ClientEvent.Connected(true));
         GroupDeadLetter letter = new GroupDeadLetter(303, GroupDeadLetter.Cause.DISCONNECT, message);
         OutboxEffect move = new OutboxEffect.MoveMessages(
-                "c", "d", 304, 303, List.of(new SpilledEntry(message, 6, new int[] {305}, 0)), List.of(306L));
+                "c", "d", List.of(new SpilledEntry(message, 6, new int[] {305}, 0)), List.of(306L));
         add(new Result.MoveStarted(true, 307, false, new OutboxEntry(302, 301, move)));
         add("empty", new Result.MoveStarted(true, 0, false, null));
         for (OutboxEffect effect : List.of(

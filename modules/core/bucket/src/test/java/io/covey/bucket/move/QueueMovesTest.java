@@ -42,8 +42,8 @@ class QueueMovesTest {
 
     private Result append(OutboxEntry entry) {
         OutboxEffect.MoveMessages move = (OutboxEffect.MoveMessages) entry.effect();
-        return target.answer(new MaintenanceCommand.AppendMoved(
-                "to", move.entries(), DeduplicationId.ofMove(0, move.number(), move.floor())));
+        return target.answer(
+                new MaintenanceCommand.AppendMoved("to", move.entries(), DeduplicationId.ofOutbox(0, entry)));
     }
 
     @Test
