@@ -339,6 +339,9 @@ public final class Bucket {
     private BatchOutcome.Applied mutate(Batch batch, ReplicationStep step) {
         mutating = true;
         long timeMillis = Math.max(timeMillis(), step.timeOf(batch));
+        if (step.skipsNumbers()) {
+            state.skipNumbers(timeMillis);
+        }
         state.setTime(timeMillis);
         state.beginBatch(step);
         BatchRetryCache.LastBatch previous = senders.last(batch.sender());
@@ -495,7 +498,8 @@ public final class Bucket {
     /**
      * Returns the bucket with which a partition resumes if batches after this state may be lost. Other buckets and shards
      * still have the deduplication ids of those batches, and would drop new messages that reuse them [exactly once].
-     * From {@link FormatVersion#TIMED_NUMBERS} on, only the epochs depend on this copy.
+     * From {@link FormatVersion#TIMED_NUMBERS} on, only the epochs depend on this copy: the skip of each generation
+     * covers a short loss, but not that of a whole bucket.
      *
      * <p>The copy has the same version, so a newer replica still replaces it. Its {@link #owner} is a placeholder, so
      * that no log or backup continues it from the original state.

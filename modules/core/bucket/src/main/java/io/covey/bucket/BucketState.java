@@ -157,8 +157,16 @@ public final class BucketState {
         spiller.beginBatch(step);
         eventLog.measureBacklog(timeMillis);
         batchOwner = step.owner();
-        if (step.skipsNumbers()) {
-            outbox.skipNumbersTo(DeduplicationId.timedNumber(timeMillis));
+    }
+
+    /**
+     * Skips the numbers and epochs that lost batches may have assigned since the last batch. Epochs advance only by the
+     * elapsed milliseconds, which keeps them short: every session stores two.
+     */
+    void skipNumbers(long nowMillis) {
+        outbox.skipNumbersTo(DeduplicationId.timedNumber(nowMillis));
+        if (timeMillis > 0) {
+            sessions.restoreLastEpoch(sessions.lastEpoch() + nowMillis - timeMillis);
         }
     }
 

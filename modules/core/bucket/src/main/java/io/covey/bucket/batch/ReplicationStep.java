@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param spill set if waiting messages are moved to disk after the batch
  * @param delivery the owner's budget; set only if it has delayed a message
  * @param format the bucket's {@link FormatVersion} after the batch
- * @param skipsNumbers whether the bucket's deduplication numbers skip to the cluster time before the batch; needs
+ * @param skipsNumbers whether the bucket's deduplication numbers and epochs skip ahead before the batch; needs
  *     {@link FormatVersion#TIMED_NUMBERS}
  */
 public record ReplicationStep(

@@ -204,7 +204,7 @@ public final class FormatVersion {
     /** Messages move between sessions through the outbox, so that the target can deduplicate them. */
     public static final int OUTBOX_MOVES = 14;
 
-    /** Outbox and QoS 2 numbers come from one counter, which skips to the cluster time in each generation. */
+    /** Outbox and QoS 2 numbers come from one counter. It and the epochs skip ahead in each generation. */
     public static final int TIMED_NUMBERS = 14;
 
     /** The newest version that this release reads and writes. */

@@ -148,6 +148,26 @@ class LostBatchesTest {
         }
     }
 
+    /** A group ignores a join with a lower epoch than its member has. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void epochsGrowAcrossRestartsThatLoseARandomSuffix(int seed) {
+        Random random = new Random(seed);
+        long highest = source.connect(PUBLISHER).epoch();
+        for (int restart = 0; restart < 4; restart++) {
+            List<Bucket> states = new ArrayList<>(List.of(TestBucket.copy(source.owner, source.limits)));
+            for (int i = 0; i < 8; i++) {
+                long epoch = source.connect("c" + random.nextInt(3)).epoch();
+                assertThat(epoch).isGreaterThan(highest);
+                highest = epoch;
+                states.add(TestBucket.copy(source.owner, source.limits));
+                source.nowMillis += random.nextInt(3);
+            }
+            source.advanceSeconds(1);
+            resume(states.get(random.nextInt(states.size())));
+        }
+    }
+
     static IntStream seeds() {
         return IntStream.range(0, 40);
     }
