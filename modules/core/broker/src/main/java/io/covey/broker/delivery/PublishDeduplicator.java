@@ -31,6 +31,9 @@ public final class PublishDeduplicator {
         private final Set<Long> numbers = new HashSet<>();
         private long floor;
 
+        /** The lowest number above all that have arrived. */
+        private long end;
+
         private SourceRecord(long incarnation) {
             this.incarnation = incarnation;
         }
@@ -39,12 +42,13 @@ public final class PublishDeduplicator {
     /** Records a publish and returns whether it is a duplicate. */
     public boolean isDuplicate(DeduplicationId origin) {
         SourceRecord seen = sources.get(origin.source());
-        if (seen == null || seen.incarnation < origin.incarnation()) {
+        if (seen == null || origin.replaces(seen.incarnation, seen.end)) {
             seen = new SourceRecord(origin.incarnation());
             sources.put(origin.source(), seen);
         } else if (seen.incarnation > origin.incarnation()) {
             return true; // from a session that has since ended
         }
+        seen.end = Math.max(seen.end, origin.number() + 1);
         if (origin.floor() > seen.floor) {
             long floor = origin.floor();
             seen.floor = floor;

@@ -77,6 +77,17 @@ public record DeduplicationId(String source, long incarnation, long number, long
         return number >= TIMED_NUMBER_MIN;
     }
 
+    /**
+     * Returns whether this publish comes from a session that has replaced the one in a target's record. That session has a
+     * lower incarnation if its partition has lost batches. A late publish of an earlier session has a lower number too.
+     *
+     * @param recordedEnd the lowest number above all that the record covers
+     */
+    public boolean replaces(long recordedIncarnation, long recordedEnd) {
+        return incarnation > recordedIncarnation
+                || (incarnation < recordedIncarnation && number >= recordedEnd && isOrderedAcrossSessions());
+    }
+
     /** Returns whether this is a client's publish whose number exceeds all earlier ones of its client id, in any session. */
     public boolean isOrderedAcrossSessions() {
         if (!isTimed(number)) {

@@ -88,15 +88,8 @@ public final class DeduplicationTable {
             return Arrays.copyOf(numbers, size);
         }
 
-        /**
-         * Returns whether the publish comes from a session that has replaced this record's. That session has a lower
-         * incarnation if its partition has lost batches. A late publish of an earlier session has a lower number too.
-         */
         private boolean isReplacedBy(DeduplicationId origin) {
-            return origin.incarnation() > incarnation
-                    || (origin.incarnation() < incarnation
-                            && origin.number() >= (size == 0 ? floor : numbers[size - 1] + 1)
-                            && origin.isOrderedAcrossSessions());
+            return origin.replaces(incarnation, size == 0 ? floor : numbers[size - 1] + 1);
         }
 
         private boolean contains(long number) {
