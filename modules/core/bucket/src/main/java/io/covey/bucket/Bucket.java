@@ -28,6 +28,7 @@ import io.covey.bucket.model.MemoryShare;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.UnknownFormatException;
 import io.covey.bucket.retained.AdminRecordIndex;
+import io.covey.bucket.session.SessionTable;
 import io.covey.bucket.spill.SpillPlanner;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -59,6 +60,9 @@ public final class Bucket {
      * where a change of the partition count multiplies the epochs.
      */
     private static final int NUMBERS_PER_MILLISECOND = 16;
+
+    /** Exceeds the epochs that the lost batches of a partition can have assigned. */
+    private static final long EPOCH_SKIP_MIN = 1L << 36;
 
     private final BucketLimits limits;
     private final BucketState state;
@@ -510,8 +514,13 @@ public final class Bucket {
         ByteWriter out = serialize();
         Bucket copy = restore(new ByteReader(out.array(), 0, out.size()), limits);
         long unused = Math.max(nowMillis, timeMillis() + 1) * NUMBERS_PER_MILLISECOND;
-        copy.state.outbox().skipNumbersTo(unused);
-        copy.state.sessions().skipNumbersTo(unused, timeMillis());
+        SessionTable sessions = copy.state.sessions();
+        // A change of the partition count may have multiplied the epochs beyond the time.
+        sessions.restoreLastEpoch(Math.max(unused, sessions.lastEpoch() + EPOCH_SKIP_MIN));
+        if (format < FormatVersion.TIMED_NUMBERS) {
+            copy.state.outbox().skipNumbersTo(unused);
+            sessions.skipQos2NumbersTo(unused, timeMillis());
+        }
         copy.owner = owner + unused;
         return copy;
     }

@@ -469,9 +469,8 @@ public final class SessionTable {
         lastEpoch = restoredLastEpoch;
     }
 
-    /** Makes epochs and QoS 2 numbers continue from this number. Decodes every session, so call it between batches. */
-    public void skipNumbersTo(long number, long nowMillis) {
-        lastEpoch = Math.max(lastEpoch, number);
+    /** Makes QoS 2 numbers continue from this number. Decodes every session, so call it between batches. */
+    public void skipQos2NumbersTo(long number, long nowMillis) {
         sessions.scan().filter(peeked -> peeked.durable() != null).forEach(peeked -> {
             SessionState session = sessions.wake(peeked);
             Objects.requireNonNull(session.durable()).growingReceipts().skipNumbersTo(number);

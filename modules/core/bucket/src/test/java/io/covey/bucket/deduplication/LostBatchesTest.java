@@ -168,6 +168,18 @@ class LostBatchesTest {
         }
     }
 
+    @Test
+    void aForcedRecoverySkipsEpochsThatAreAheadOfTheTime() {
+        source.connect(PUBLISHER);
+        Bucket older = source.owner.copyAfterLoss(31 * source.nowMillis);
+        resume(TestBucket.copy(older, source.limits));
+        long lost = source.connect(PUBLISHER).epoch();
+
+        resume(older.copyAfterLoss(source.nowMillis));
+
+        assertThat(source.connect(PUBLISHER).epoch()).isGreaterThan(lost);
+    }
+
     static IntStream seeds() {
         return IntStream.range(0, 40);
     }
