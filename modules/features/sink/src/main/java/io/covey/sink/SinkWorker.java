@@ -152,9 +152,10 @@ final class SinkWorker implements SinkQueueReader.Listener {
     public void opened(long incarnation, long epoch) {
         identity = UUID.nameUUIDFromBytes((lineage + "/" + incarnation).getBytes(StandardCharsets.UTF_8))
                 .toString();
-        // Like a position, the fencing token includes the time, so that it also grows after a rollback.
-        QueueIdentity queue =
-                new QueueIdentity(id.sink(), id.index(), identity, QueuedRow.position(startedMillis, epoch));
+        // Like a position, the fencing token includes the time, so that it also grows after a rollback. The epoch only
+        // breaks ties: a forced recovery skips so many that all of it would put the token days ahead.
+        long token = QueuedRow.position(startedMillis, epoch & 0xFFFF);
+        QueueIdentity queue = new QueueIdentity(id.sink(), id.index(), identity, token);
         try {
             writer = destination.open(queue, port);
         } catch (RuntimeException bug) {
