@@ -37,6 +37,7 @@ public final class LedgerAccount {
     private final BitSet received = new BitSet();
     private final BitSet skipped = new BitSet();
     private int deniedBelow;
+    private int overtakableBelow;
     private long redelivered;
     private int oldest = -1;
     private long oldestSinceMillis;
@@ -67,12 +68,14 @@ public final class LedgerAccount {
         if (guarantee == LedgerReceiver.Guarantee.UNORDERED) {
             return null;
         }
-        IntStream.range(next, number).filter(gap -> !mayDrop(gap, nowMillis)).forEach(skipped::set);
+        IntStream.range(Math.max(next, overtakableBelow), number)
+                .filter(gap -> !mayDrop(gap, nowMillis))
+                .forEach(skipped::set);
         // A resent QoS 1 message is a new copy. It is queued behind later messages even if the first copy was dropped.
         boolean newCopy = source.stream.shape().qos() == 1 && source.resent.get(number) && !skipped.get(number);
         skipped.clear(number);
         boolean rolledBack = restored && !source.acknowledged.get(number);
-        boolean mayBeLate = rolledBack || newCopy || source.unacceptedWills.get(number);
+        boolean mayBeLate = rolledBack || newCopy || number < overtakableBelow || source.unacceptedWills.get(number);
         return number < next && !mayBeLate ? REORDERED : null;
     }
 
@@ -100,6 +103,13 @@ public final class LedgerAccount {
 
     void setDenied(boolean denied) {
         deniedBelow = denied ? Integer.MAX_VALUE : source.sentMillis.size();
+    }
+
+    /** Lets later messages overtake those that were sent before this time. They must still arrive. */
+    void allowOvertaking(long sentBeforeMillis) {
+        overtakableBelow = (int) source.sentMillis.stream()
+                .takeWhile(sent -> sent < sentBeforeMillis)
+                .count();
     }
 
     long dueMillis(int number) {

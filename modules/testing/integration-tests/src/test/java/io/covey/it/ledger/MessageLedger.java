@@ -92,6 +92,12 @@ public final class MessageLedger {
                         : account);
     }
 
+    /** Lets later messages overtake those of a receiver that are at least this old now. */
+    public synchronized void allowOvertaking(String receiver, long ageMillis) {
+        long sentBeforeMillis = clockMillis.getAsLong() - ageMillis;
+        inboxes.get(receiver).accounts.values().forEach(account -> account.allowOvertaking(sentBeforeMillis));
+    }
+
     /** Returns the number of a message that is about to be sent. */
     public synchronized int nextNumber(MessageStream stream) {
         List<Long> sent = sources.get(stream.id()).sentMillis;

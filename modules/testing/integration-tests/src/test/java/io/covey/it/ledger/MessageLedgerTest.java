@@ -127,6 +127,22 @@ class MessageLedgerTest {
     }
 
     @Test
+    void letsOnlyOldMessagesBeOvertakenAndStillExpectsThem() {
+        MessageStream stream = threeMessages(QOS_1);
+        pass(10_000);
+        publish(stream);
+        publish(stream);
+        ledger.allowOvertaking("r", 5_000);
+
+        receive(stream, 2, 4, 3, 0);
+        pass(MessageLedger.STALL_MILLIS + 1);
+
+        assertThat(ledger.violations())
+                .containsExactly(
+                        "reordered: receiver=r topic=t number=3", "stalled or lost: receiver=r topic=t number=1");
+    }
+
+    @Test
     void catchesACorruptPayload() {
         byte[] payload = threeMessages(QOS_2).payload(0);
         payload[payload.length - 1]++;

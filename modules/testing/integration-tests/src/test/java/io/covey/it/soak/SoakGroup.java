@@ -23,6 +23,9 @@ public final class SoakGroup {
     /** Lets the small backlog of a failover or a stalled member spread a group. Release 0.1.0 does not have this key. */
     public static final String SPREAD_EARLY = "mqtt.shared.spread-after=20";
 
+    /** A spreading group keeps the order of rejected messages for 30 s. The nodes may need 5 s to apply a new ACL. */
+    static final long LONG_DENIAL_MILLIS = 25_000;
+
     public final String filter;
     public final List<SoakConsumer> members = new ArrayList<>();
 
@@ -60,6 +63,13 @@ public final class SoakGroup {
     void allowOvertakingAtQos2() {
         if (members.size() > 1) {
             ledger.allowReorderingAtQos2(filter);
+        }
+    }
+
+    /** Allows for newer messages passing those that the only member has rejected for 30 s while the group spread. */
+    void allowOvertakingAfterLongDenial() {
+        if (members.size() == 1) {
+            ledger.allowOvertaking(filter, LONG_DENIAL_MILLIS);
         }
     }
 

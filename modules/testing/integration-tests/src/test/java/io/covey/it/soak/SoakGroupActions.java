@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
@@ -42,10 +43,14 @@ final class SoakGroupActions {
                 .collect(Collectors.joining());
         site.clients.groups.forEach(group -> group.setFirstRevoked(true));
         members.forEach(member -> member.setRevoked(true));
+        long revokedNanos = System.nanoTime();
         site.cluster.configure("access.rules", rules + "allow all");
         site.sleepBetween(1_500, 3_000);
         awaitDelivery(site);
         reconnectTransientMembers(site, members);
+        if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - revokedNanos) >= SoakGroup.LONG_DENIAL_MILLIS) {
+            site.clients.groups.forEach(SoakGroup::allowOvertakingAfterLongDenial);
+        }
         site.cluster.configure("access.rules", "allow all");
         awaitSubscribed(site, members);
         members.forEach(member -> member.setRevoked(false));
