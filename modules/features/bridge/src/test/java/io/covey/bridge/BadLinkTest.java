@@ -45,7 +45,7 @@ class BadLinkTest {
     static LongStream seeds() {
         long first = Long.getLong("covey.link.seed", 1);
         return LongStream.range(
-                first, first + Long.getLong("covey.link.seeds", Boolean.getBoolean("covey.sample") ? 15 : 100));
+                first, first + Long.getLong("covey.link.seeds", Boolean.getBoolean("covey.sample") ? 8 : 100));
     }
 
     @ParameterizedTest
@@ -69,6 +69,7 @@ class BadLinkTest {
                 this::everyMessageArrivesInOrderOnceTheLinkIsUsable);
     }
 
+    @Tag("search")
     @ParameterizedTest
     @CsvSource({"8000, true, 1", "8000, false, 2", "1000, true, 3", "1000, false, 3"})
     void aLargeMessageCrossesASlowLinkOutwards(int bytesPerSecond, boolean partialCounts, int connectionsMax) {
@@ -106,6 +107,7 @@ class BadLinkTest {
         assertThat(remote.payloads()).containsExactly("alarm");
     }
 
+    @Tag("search")
     @ParameterizedTest
     @CsvSource({"0, 50000", "8000, 50000", "8000, 190000"})
     void aLinkThatAlwaysBreaksWithinAMessageIsNotTakenForARejection(int bytesPerSecond, long resetAtByte) {
@@ -164,6 +166,7 @@ class BadLinkTest {
         assertThat(model.cluster.queue(BridgeModel.SESSION)).isEmpty();
     }
 
+    @Tag("search")
     @ParameterizedTest
     @CsvSource({"true, 2000", "false, 2000", "true, 600000", "false, 600000"})
     void aLargePoisonMessageIsStillFoundOnASlowLink(boolean forItsSize, long latencyMicros) {

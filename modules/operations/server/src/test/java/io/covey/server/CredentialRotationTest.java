@@ -119,6 +119,7 @@ class CredentialRotationTest {
         throw new AssertionError("there is no " + test);
     }
 
+    @Tag("integrations")
     @Tag("slow")
     @ParameterizedTest
     @MethodSource("sentKeys")

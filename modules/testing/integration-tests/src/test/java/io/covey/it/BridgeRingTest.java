@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.eclipse.paho.client.mqttv3.MqttClient;
 import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -51,6 +52,7 @@ class BridgeRingTest {
     }
 
     /** A message that has two ways to a broker may arrive by both. */
+    @Tag("integrations")
     @ParameterizedTest
     @CsvSource({"out, 1", "in, 2", "both, 3"})
     void aMessageArrivesEverywhereAndGoesRoundOnce(String direction, int copiesMax) throws Exception {

@@ -118,6 +118,7 @@ class DashboardTest {
         return options;
     }
 
+    @Tag("integrations")
     @Test
     void everyPageWorksInBothLanguagesAndOnAPhone() throws Exception {
         for (String language : List.of("en", "zh-CN")) {

@@ -20,10 +20,9 @@ import org.eclipse.paho.client.mqttv3.MqttMessage;
 import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** One node that is killed and started again on the same directory: whatever was acknowledged is there. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
@@ -77,9 +76,18 @@ class RestartTest {
         return client;
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"os", "fsync"})
-    void aNodeThatIsKilledUnderLoadLosesNothingThatWasAcknowledged(String durability) throws Exception {
+    @Test
+    void aNodeThatIsKilledUnderLoadLosesNothingThatWasAcknowledged() throws Exception {
+        killUnderLoad("os");
+    }
+
+    @Tag("faults")
+    @Test
+    void aKillUnderLoadLosesNothingWithFsync() throws Exception {
+        killUnderLoad("fsync");
+    }
+
+    private void killUnderLoad(String durability) throws Exception {
         start("storage.durability=" + durability);
         try (NumberedTraffic traffic = new NumberedTraffic()) {
             for (int i = 0; i < 2; i++) {

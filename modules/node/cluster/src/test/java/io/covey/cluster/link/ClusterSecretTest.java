@@ -103,6 +103,7 @@ class ClusterSecretTest {
     }
 
     /** An upgrade: all nodes get a secret that is not required yet. Then they require it, one after the other. */
+    @Tag("faults")
     @Test
     void aClusterChangesOverToASecretWhileItRuns() {
         try (PlainMembers members = new PlainMembers()) {
@@ -142,6 +143,7 @@ class ClusterSecretTest {
     }
 
     /** The node that connects shows the former secret and the new one; the one that accepts may know either. */
+    @Tag("faults")
     @Test
     void aNodeThatChangesOverIsAcceptedByThoseThatKnowOnlyTheNewSecret() {
         ClusterSecret after = secret("the second secret", true);

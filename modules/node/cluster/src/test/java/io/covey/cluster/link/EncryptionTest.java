@@ -120,6 +120,7 @@ class EncryptionTest {
     }
 
     /** The permissive node accepts the connection of one node that requires TLS, and connects to another. */
+    @Tag("faults")
     @Test
     void permissiveNodesWorkWithNodesThatRequireEncryption() {
         List<ClusterSettings> settings = TestMember.settings(3, 1, 0);
@@ -130,6 +131,7 @@ class EncryptionTest {
         assertConnected();
     }
 
+    @Tag("faults")
     @Test
     void permissiveNodesWorkWithNodesWithoutEncryption() {
         List<ClusterSettings> settings = TestMember.settings(3, 1, 0);
@@ -221,6 +223,7 @@ class EncryptionTest {
         assertThatThrownBy(join::get).hasCauseInstanceOf(IllegalStateException.class);
     }
 
+    @Tag("faults")
     @Test
     void peersThatHangOrSendNonsenseAreDisconnectedAndProbesAreNotReported() throws Exception {
         List<ClusterSettings> settings = TestMember.settings(2, 1, 0);
