@@ -51,6 +51,7 @@ final class DegradedHosts {
         long endMicros = events.nowMicros() + FAULT_MILLIS * 1_000;
         note.accept(events.nowMillis() + " ms: host " + host + " is degraded: " + fault
                 + (peer == host ? "" : " to host " + peer));
+        hosts.grid().useRealHeartbeatLimit();
         network.impair((from, to, isStream) -> {
             long rest = Math.max(0, endMicros - events.nowMicros());
             return switch (fault) {

@@ -150,7 +150,8 @@ final class SimulatedExclusion {
         @Override
         public void expel(UUID other) {
             member.heardAtMillis.put(
-                    other.getLeastSignificantBits(), events.nowMillis() - SimulatedGrid.HEARTBEAT_LIMIT_MILLIS - 1);
+                    other.getLeastSignificantBits(),
+                    events.nowMillis() - SimulatedGrid.REAL_HEARTBEAT_LIMIT_MILLIS - 1);
         }
 
         @Override

@@ -34,7 +34,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimulatedGrid {
     static final long CRASH_NOTICED_MILLIS = 400;
-    static final long HEARTBEAT_LIMIT_MILLIS = 10_000;
+
+    /** Shorter than a real node's, so that the freezes of {@link FaultInjector} exceed it. */
+    private static final long HEARTBEAT_LIMIT_MILLIS = 10_000;
+
+    /** A real node's limit. The exclusion of one end of a cut link takes up to 10 s, and must precede it. */
+    static final long REAL_HEARTBEAT_LIMIT_MILLIS = 12_000;
 
     private static final long HEARTBEAT_MILLIS = 1000;
 
@@ -76,6 +81,7 @@ public final class SimulatedGrid {
     private final VersionHistory lineage;
     private final SimulatedReleases releases;
     private final @Nullable ZonePlanner zones;
+    private long silenceMaxMillis = HEARTBEAT_LIMIT_MILLIS;
     private final Map<Long, GridMember> members = new LinkedHashMap<>();
 
     SimulatedGrid(
@@ -342,6 +348,10 @@ public final class SimulatedGrid {
         return member.id();
     }
 
+    void useRealHeartbeatLimit() {
+        silenceMaxMillis = REAL_HEARTBEAT_LIMIT_MILLIS;
+    }
+
     private boolean isLost(GridMember member, long node) {
         GridMember other = known(node);
         long silence = silence(member, node);
@@ -349,7 +359,7 @@ public final class SimulatedGrid {
         if (network.isCut(member.process.host(), other.process.host())) {
             return silence > (hearsMajority(member) ? UNREACHABLE_MILLIS : LEASE_OVER_MILLIS);
         }
-        return silence > (other.process.isAlive() ? HEARTBEAT_LIMIT_MILLIS : CRASH_NOTICED_MILLIS);
+        return silence > (other.process.isAlive() ? silenceMaxMillis : CRASH_NOTICED_MILLIS);
     }
 
     private long silence(GridMember member, long node) {
@@ -455,7 +465,7 @@ public final class SimulatedGrid {
     private void suspectExplicitly(GridMember by, GridMember expelled) {
         network.stream(by.process.host(), expelled.process.host(), expelled.process, () -> {
             if (!by.view.contains(expelled.id())) {
-                expelled.heardAtMillis.put(by.id(), events.nowMillis() - HEARTBEAT_LIMIT_MILLIS - 1);
+                expelled.heardAtMillis.put(by.id(), events.nowMillis() - REAL_HEARTBEAT_LIMIT_MILLIS - 1);
             }
         });
     }
