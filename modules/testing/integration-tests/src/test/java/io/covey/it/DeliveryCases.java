@@ -298,7 +298,11 @@ final class DeliveryCases {
             reader.receive(probe.topic("a"), "2", 2);
         });
         cases.v5("3.3.4-9", "what is sent again after a reconnect counts, too", probe -> {
-            ConnectBytes first = probe.connect("r").persistent().with(Prop.receiveMaximum(3));
+            Wire watcher = probe.client("w").subscribe(probe.topic("w"), 1);
+            ConnectBytes first = probe.connect("r")
+                    .persistent()
+                    .with(Prop.receiveMaximum(3))
+                    .will(probe.topic("w"), "lost", 1, false);
             Wire reader = probe.accepted(first).subscribe(probe.topic("a"), 1);
             Wire writer = probe.client("c");
             for (int i = 1; i <= 6; i++) {
@@ -308,6 +312,8 @@ final class DeliveryCases {
                 reader.next(Packet.PUBLISH);
             }
             reader.drop();
+            // A takeover before the close is recorded sets DUP on every message that the old connection may have sent.
+            watcher.receive(probe.topic("w"), "lost");
             Wire second = probe.accepted(probe.connect("r").persistent().with(Prop.receiveMaximum(2)), true);
             List<Packet> underWay = new ArrayList<>(List.of(second.next(Packet.PUBLISH), second.next(Packet.PUBLISH)));
             second.quiet();
