@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class SinkSimulationTest {
     private static final long FIRST = Long.getLong("covey.sink.seed", 1);
-    private static final int SEEDS = Integer.getInteger("covey.sink.seeds", Boolean.getBoolean("covey.sample") ? 2 : 6);
+    private static final int SEEDS = Integer.getInteger("covey.sink.seeds", Boolean.getBoolean("covey.sample") ? 3 : 6);
     private static final int TAMPERED_SEEDS_MAX = 40;
 
     private static ClusterSimulation.Report run(long seed, SimulatedSinks sinks) {
