@@ -287,27 +287,30 @@ public final class Outbox {
             return List.of();
         }
         List<OutboxEntry> list = new ArrayList<>();
-        addPage(entries.keySet().stream().filter(number -> !isMove(number)), list);
-        addPage(moves.values().stream().sorted(), list);
+        addPage(
+                entries.entrySet().stream().filter(entry -> !(entry.getValue() instanceof OutboxEffect.MoveMessages)),
+                list);
+        addPage(
+                moves.values().stream()
+                        .sorted()
+                        .map(number -> Map.entry(number, Objects.requireNonNull(entries.get(number)))),
+                list);
         return list;
     }
 
-    private boolean isMove(long number) {
-        return entries.get(number) instanceof OutboxEffect.MoveMessages;
-    }
-
-    private void addPage(Stream<Long> numbers, List<OutboxEntry> list) {
+    private void addPage(Stream<Map.Entry<Long, OutboxEffect>> candidates, List<OutboxEntry> list) {
         long lowest = entries.firstKey();
         long bytes = 0;
         int count = 0;
-        for (Iterator<Long> each = numbers.iterator(); count < LISTED_MAX && each.hasNext(); count++) {
-            long number = each.next();
-            OutboxEffect effect = Objects.requireNonNull(entries.get(number));
-            bytes += bytes(effect);
+        for (Iterator<Map.Entry<Long, OutboxEffect>> each = candidates.iterator();
+                count < LISTED_MAX && each.hasNext();
+                count++) {
+            Map.Entry<Long, OutboxEffect> entry = each.next();
+            bytes += bytes(entry.getValue());
             if (count > 0 && bytes > LISTED_BYTES_MAX) {
                 break;
             }
-            list.add(new OutboxEntry(number, lowest, effect));
+            list.add(new OutboxEntry(entry.getKey(), lowest, entry.getValue()));
         }
     }
 
