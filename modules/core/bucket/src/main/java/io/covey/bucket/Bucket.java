@@ -516,7 +516,7 @@ public final class Bucket {
         long unused = Math.max(nowMillis, timeMillis() + 1) * NUMBERS_PER_MILLISECOND;
         SessionTable sessions = copy.state.sessions();
         // A change of the partition count may have multiplied the epochs beyond the time.
-        sessions.restoreLastEpoch(Math.max(unused, sessions.lastEpoch() + EPOCH_SKIP_MIN));
+        sessions.skipEpochsTo(Math.max(unused, sessions.lastEpoch() + EPOCH_SKIP_MIN));
         if (format < FormatVersion.TIMED_NUMBERS) {
             copy.state.outbox().skipNumbersTo(unused);
             sessions.skipQos2NumbersTo(unused, timeMillis());

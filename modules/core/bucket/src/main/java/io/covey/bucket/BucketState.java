@@ -166,7 +166,7 @@ public final class BucketState {
     void skipNumbers(long nowMillis) {
         outbox.skipNumbersTo(DeduplicationId.timedNumber(nowMillis));
         if (timeMillis > 0) {
-            sessions.restoreLastEpoch(sessions.lastEpoch() + nowMillis - timeMillis);
+            sessions.skipEpochsTo(sessions.lastEpoch() + nowMillis - timeMillis);
         }
     }
 
@@ -514,7 +514,12 @@ public final class BucketState {
         return groups;
     }
 
-    public SessionTable sessions() {
+    /** Returns the highest epoch that this bucket has assigned or skipped. */
+    public long lastEpoch() {
+        return sessions.lastEpoch();
+    }
+
+    SessionTable sessions() {
         return sessions;
     }
 

@@ -62,7 +62,7 @@ public final class Redistribution {
         version = bucket.version().compareTo(version) > 0 ? bucket.version() : version;
         format = Math.max(format, bucket.format());
         timeMillis = Math.max(timeMillis, state.timeMillis());
-        lastEpoch = Math.max(lastEpoch, state.sessions().lastEpoch());
+        lastEpoch = Math.max(lastEpoch, state.lastEpoch());
         routesVersion = Math.max(routesVersion, state.index().routes().version());
         retainedVersion = Math.max(retainedVersion, state.retained().version());
         lastEpoch = Math.max(lastEpoch, state.groups().legacy().lastEpoch());
@@ -175,7 +175,7 @@ public final class Redistribution {
         if (format >= FormatVersion.BROADCAST_LOGS) {
             state.sessions().audiences().finishMerge(lastBroadcast);
         }
-        state.sessions().restoreLastEpoch(change.lastEpoch(lastEpoch));
+        state.sessions().skipEpochsTo(change.lastEpoch(lastEpoch));
         state.index().routes().restoreVersion(routesVersion);
         state.retained().restoreVersion(retainedVersion);
         outboxes.finish(partition, state.outbox());

@@ -55,7 +55,7 @@ public final class SessionSnapshot {
         if (snapshot.format() >= FormatVersion.BROADCAST_LOGS) {
             sessions.membership().readSnapshot(snapshot);
         }
-        sessions.restoreLastEpoch(snapshot.in().varLong());
+        sessions.skipEpochsTo(snapshot.in().varLong());
         for (int i = ListCodec.count(snapshot.in()); i > 0; i--) {
             restoreSession(sessions, snapshot, timeMillis);
         }

@@ -465,8 +465,9 @@ public final class SessionTable {
         return lastEpoch;
     }
 
-    public void restoreLastEpoch(long restoredLastEpoch) {
-        lastEpoch = restoredLastEpoch;
+    /** Makes new epochs exceed this one. */
+    public void skipEpochsTo(long epoch) {
+        lastEpoch = Math.max(lastEpoch, epoch);
     }
 
     /** Makes QoS 2 numbers continue from this number. Decodes every session, so call it between batches. */

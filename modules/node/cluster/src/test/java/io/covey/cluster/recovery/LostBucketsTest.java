@@ -270,9 +270,8 @@ class LostBucketsTest {
     private void assertSkippedNumbers(int partition) {
         atRest();
         for (int index = 0; index < 2; index++) {
-            long number = Replicas.of(members, partition, index, bucket -> bucket.state()
-                    .sessions()
-                    .lastEpoch());
+            long number = Replicas.of(
+                    members, partition, index, bucket -> bucket.state().lastEpoch());
             assertThat(number).isGreaterThan(Integer.MAX_VALUE);
         }
     }

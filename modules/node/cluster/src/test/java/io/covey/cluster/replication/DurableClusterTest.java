@@ -215,8 +215,8 @@ class DurableClusterTest {
 
         assertHeld(versions);
         for (int partition = 0; partition < TestMember.PARTITIONS; partition++) {
-            long number = Replicas.of(
-                    members, partition, 0, bucket -> bucket.state().sessions().lastEpoch());
+            long number =
+                    Replicas.of(members, partition, 0, bucket -> bucket.state().lastEpoch());
             assertThat(number).isGreaterThan(Integer.MAX_VALUE);
         }
     }
