@@ -25,11 +25,13 @@ public final class MoveDelivery {
     private final Lanes lanes;
     private final QueueLoads loads;
 
-    /** How a step of a move has ended. Unless its messages were appended, they are back in the source's queue. */
+    /** How a step of a move has ended. If the target has rejected its messages, they are back in the source's queue. */
     public enum Status {
         APPENDED,
         FULL,
-        NO_QUEUE
+        NO_QUEUE,
+        /** Another shard has finished the step, and the target no longer records with which result. */
+        UNKNOWN
     }
 
     public MoveDelivery(Lanes lanes, QueueLoads loads) {
@@ -62,6 +64,9 @@ public final class MoveDelivery {
     private static Status statusOf(Result appended) {
         if (appended instanceof Result.QueuesLoaded) {
             return Status.APPENDED;
+        }
+        if (appended instanceof Result.Done) {
+            return Status.UNKNOWN;
         }
         return appended instanceof Result.QuotaExceeded ? Status.FULL : Status.NO_QUEUE;
     }

@@ -300,7 +300,8 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
     /**
      * Appends all messages of an {@link OutboxEffect.MoveMessages} to a session's queue, or none. Returns
      * {@link Result.QueuesLoaded} if this or an earlier attempt has appended them, {@link Result.QuotaExceeded} if they
-     * do not fit, and {@link Result.Fenced} if there is no such queue.
+     * do not fit, and {@link Result.Fenced} if there is no such queue. A late attempt gets {@link Result.Done} if the
+     * decision is no longer recorded.
      */
     record AppendMoved(String clientId, List<SpilledEntry> entries, DeduplicationId origin)
             implements MaintenanceCommand {

@@ -77,6 +77,9 @@ public final class QueueMoves {
     public Result append(MaintenanceCommand.AppendMoved append, long nowMillis) {
         DeduplicationId origin = append.origin();
         DurableState target = findDurable(append.clientId());
+        if (origins.isFinished(origin.rejection())) {
+            return EmptyResults.DONE; // another attempt has finished the step, and the record of its result is gone
+        }
         // Once one attempt is rejected, the source may restore the messages, so every later attempt is rejected too.
         boolean wasRejected = origins.isDuplicate(origin.rejection());
         if (!wasRejected && origins.isDuplicate(origin)) {

@@ -62,6 +62,20 @@ class QueueMovesTest {
     }
 
     @Test
+    void aLateAttemptOfAnAppendedStepIsNotReportedAsRejected() {
+        source.close("from", fill(source, "1", "2"));
+        target.close("to", target.connect("to").epoch());
+        target.active = BucketLimits.DEFAULT.withQueues(1, 1 << 20, QueueOverflow.DROP_OLDEST);
+        OutboxEntry first = start(source, 1);
+        assertThat(append(first)).isInstanceOf(Result.QueuesLoaded.class);
+        source.run(new MaintenanceCommand.FinishMove(first.number(), true));
+        assertThat(append(start(source, 1))).isInstanceOf(Result.QuotaExceeded.class);
+
+        assertThat(append(first)).isInstanceOf(Result.Done.class);
+        assertThat(target.describe("to").queue().messages()).isEqualTo(1);
+    }
+
+    @Test
     void rejectedMessagesReturnInOrderWithTheirPacketIdentifiers() { // [MQTT-4.4.0-1]
         source.close("from", fill(source, "1", "2", "3"));
         OutboxEntry step = start(source, 2);
