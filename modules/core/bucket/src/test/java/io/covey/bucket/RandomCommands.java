@@ -214,8 +214,12 @@ public final class RandomCommands {
         };
     }
 
-    /** A command of a move, which the model does not know. It needs {@code FormatVersion.OUTBOX_MOVES}. */
-    public Command move(long nowMillis) {
+    /**
+     * A command of a move, which the model does not know. It needs {@code FormatVersion.OUTBOX_MOVES}.
+     *
+     * @param lastNumber the bucket's last outbox number, near which a step is finished
+     */
+    public Command move(long nowMillis, long lastNumber) {
         String clientId = CLIENTS[random.nextInt(CLIENTS.length)];
         return switch (random.nextInt(3)) {
             case 0 -> new MaintenanceCommand.StartMove(clientId, "c0", 1 + random.nextInt(9), random.nextBoolean());
@@ -224,7 +228,8 @@ public final class RandomCommands {
                         clientId,
                         List.of(new SpilledEntry(message(nowMillis, 1), 1, new int[0], 0)),
                         DeduplicationId.ofOutbox(0, 1 + random.nextInt(50), 1));
-            default -> new MaintenanceCommand.FinishMove(1 + random.nextInt(20), random.nextBoolean());
+            default ->
+                new MaintenanceCommand.FinishMove(Math.max(1, lastNumber - random.nextInt(20)), random.nextBoolean());
         };
     }
 

@@ -161,7 +161,7 @@ class ReplicaTest {
             list.add(commands.prepare());
         }
         if (format >= FormatVersion.OUTBOX_MOVES && random.nextInt(10) == 0) {
-            list.add(commands.move(now));
+            list.add(commands.move(now, replicas.get(0).bucket.state().outbox().lastNumber()));
         }
         sender.sequence++;
         return new Batch(sender.address, sender.sequence, now, list);

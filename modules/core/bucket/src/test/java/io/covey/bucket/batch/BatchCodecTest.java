@@ -150,7 +150,8 @@ class BatchCodecTest {
             command = i % 7 == 0 ? random.shared(i) : command;
             command = i % 23 == 0 ? random.maintenance() : command;
             command = i % 31 == 0 ? random.prepare() : command;
-            command = i > BATCHES - 100 && i % 3 == 0 ? random.move(i) : command; // last, because it raises the format
+            // last, because it raises the format
+            command = i > BATCHES - 100 && i % 3 == 0 ? random.move(i, i) : command;
             if (i % 7 == 0 && command instanceof Command.Append plain) {
                 command = i % 2 == 0
                         ? new Command.Append(plain.message(), plain.publisher(), plain.origin(), plain.shared(), i)
