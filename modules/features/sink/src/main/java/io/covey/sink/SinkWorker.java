@@ -148,14 +148,19 @@ final class SinkWorker implements SinkQueueReader.Listener {
         return Objects.requireNonNull(reader, "the worker has not started");
     }
 
+    /**
+     * Like a position, the fencing token includes the time, so that it also grows after a rollback. The epoch only breaks
+     * ties: a forced recovery skips so many that all of it would put the token days ahead.
+     */
+    static long fencingToken(long startedMillis, long epoch) {
+        return QueuedRow.position(startedMillis, epoch & 0xFFFF);
+    }
+
     @Override
     public void opened(long incarnation, long epoch) {
         identity = UUID.nameUUIDFromBytes((lineage + "/" + incarnation).getBytes(StandardCharsets.UTF_8))
                 .toString();
-        // Like a position, the fencing token includes the time, so that it also grows after a rollback. The epoch only
-        // breaks ties: a forced recovery skips so many that all of it would put the token days ahead.
-        long token = QueuedRow.position(startedMillis, epoch & 0xFFFF);
-        QueueIdentity queue = new QueueIdentity(id.sink(), id.index(), identity, token);
+        QueueIdentity queue = new QueueIdentity(id.sink(), id.index(), identity, fencingToken(startedMillis, epoch));
         try {
             writer = destination.open(queue, port);
         } catch (RuntimeException bug) {
