@@ -47,9 +47,7 @@ class BacklogShapesTest {
     private GeneratedFleet fleet;
 
     static Stream<FleetShape> fixedShapes() {
-        return shapes(
-                Long.getLong("covey.backlog.seed", 0),
-                Integer.getInteger("covey.backlog.seeds", Boolean.getBoolean("covey.sample") ? 1 : 4));
+        return shapes(Long.getLong("covey.backlog.seed", 0), Integer.getInteger("covey.backlog.seeds", 4));
     }
 
     static Stream<FleetShape> newShapes() {
@@ -60,7 +58,6 @@ class BacklogShapesTest {
         return LongStream.range(first, first + count).mapToObj(FleetShape::of);
     }
 
-    @Tag("sampled")
     @ParameterizedTest
     @MethodSource("fixedShapes")
     void fixedSeeds(FleetShape generated) {
