@@ -91,10 +91,21 @@ public final class AuthKeys {
             .text("");
 
     public static final Key<List<String>> JWT_AUDIENCE = KEYS.define("auth.jwt.audience")
-            .describe("accepted values of the claim aud; empty: not checked. Set it with auth.jwt.jwks-url, or"
-                    + " tokens for other applications are accepted")
+            .describe("accepted values of the claim aud; required with auth.jwt.jwks-url; empty: not checked")
             .reloadableFromFile()
             .list("");
+
+    public static final Key<Boolean> JWT_REQUIRE_AUDIENCE = KEYS.define("auth.jwt.require-audience")
+            .describe("whether auth.jwt.jwks-url needs auth.jwt.audience; turn it off only if its keys sign no"
+                    + " tokens for other applications, or auth.jwt.claims rejects those")
+            .reloadableFromFile()
+            .bool(true);
+
+    public static final Key<Boolean> JWT_REQUIRE_EXPIRY = KEYS.define("auth.jwt.require-expiry")
+            .describe("whether a token without the claim exp is rejected; turn it off for devices whose"
+                    + " permanent tokens cannot be replaced")
+            .reloadableFromFile()
+            .bool(true);
 
     public static final Key<List<String>> JWT_ISSUER = KEYS.define("auth.jwt.issuer")
             .describe("accepted values of the claim iss; empty: not checked")

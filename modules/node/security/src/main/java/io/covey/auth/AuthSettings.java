@@ -37,13 +37,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The {@code auth} section of the configuration: the authentication providers and their order. */
 public final class AuthSettings {
-    private static final Logger LOG = LoggerFactory.getLogger(AuthSettings.class);
-
     final Configuration configuration;
     private final Tenancy tenancy;
     final List<Method> chain;
@@ -223,12 +219,14 @@ public final class AuthSettings {
         }
         if (has(AuthKeys.JWT_JWKS_URL)) {
             HttpSettings.read(configuration, AuthKeys.JWKS);
+            requireAudience();
         }
         return new JwtAuthProvider.Settings(
                 configuration.get(AuthKeys.JWT_FROM).equals("user-name"),
                 configuration.get(AuthKeys.JWT_USER_CLAIM),
                 claimRules(),
-                configuration.get(TenantKeys.ATTRIBUTE));
+                configuration.get(TenantKeys.ATTRIBUTE),
+                configuration.get(AuthKeys.JWT_REQUIRE_EXPIRY));
     }
 
     private List<ClaimRule> claimRules() {
@@ -246,9 +244,15 @@ public final class AuthSettings {
         }
     }
 
-    /** Returns whether tokens that an identity provider issued for other applications are accepted. */
-    boolean acceptsAnyAudience() {
-        return has(AuthKeys.JWT_JWKS_URL) && claimRules().stream().noneMatch(ClaimRule::checksAudience);
+    private void requireAudience() {
+        if (configuration.get(AuthKeys.JWT_REQUIRE_AUDIENCE)
+                && claimRules().stream().noneMatch(ClaimRule::checksAudience)) {
+            throw new ConfigurationException(AuthKeys.JWT_AUDIENCE + ": missing, since " + AuthKeys.JWT_JWKS_URL
+                    + " is set (from " + configuration.source(AuthKeys.JWT_JWKS_URL)
+                    + ") and an identity provider signs the tokens of all its applications with the same keys; set it"
+                    + " to the claim aud of your clients' tokens, or set " + AuthKeys.JWT_REQUIRE_AUDIENCE
+                    + " to false if they have none");
+        }
     }
 
     AuthProvider openService() {
@@ -339,11 +343,6 @@ public final class AuthSettings {
     }
 
     AuthProvider openTokens(AuthThreadPool threads) {
-        if (acceptsAnyAudience()) {
-            LOG.warn("auth.jwt.jwks-url is set without an audience check: any token that the identity"
-                    + " provider signs, even for another application or tenant, authenticates a client; set"
-                    + " auth.jwt.audience and auth.jwt.issuer");
-        }
         return new JwtAuthProvider(keys(), tokenSettings(), threads);
     }
 

@@ -124,18 +124,23 @@ class LogInSettingsTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "auth.jwt.issuer=idp, true",
-        "auth.jwt.claims=aud=%u, true",
-        "auth.jwt.claims=aud=mqtt, false",
-        "auth.jwt.audience=mqtt, false"
-    })
-    void detectsAKeySetWithoutAnAudienceCheck(String setting, boolean warns) {
-        List<String> settings = List.of("auth.jwt.jwks-url=http://127.0.0.1/keys", setting);
+    private static AuthSettings withKeySet(String setting) {
+        return AuthSettings.of(
+                ConfigurationLoader.load(null, Map.of(), List.of("auth.jwt.jwks-url=http://127.0.0.1/keys", setting)));
+    }
 
-        assertThat(AuthSettings.of(ConfigurationLoader.load(null, Map.of(), settings))
-                        .acceptsAnyAudience())
-                .isEqualTo(warns);
+    @ParameterizedTest
+    @CsvSource({"auth.jwt.issuer=idp", "auth.jwt.claims=aud=%u", "auth.jwt.audience=%c"})
+    void rejectsAKeySetWithoutAnAudienceCheck(String setting) {
+        assertThatThrownBy(() -> withKeySet(setting))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageStartingWith("auth.jwt.audience: missing")
+                .hasMessageContaining("auth.jwt.require-audience");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"auth.jwt.claims=aud=mqtt", "auth.jwt.audience=mqtt", "auth.jwt.require-audience=false"})
+    void acceptsAKeySetWithAnAudienceOrAnExplicitException(String setting) {
+        assertThat(withKeySet(setting).chain).containsExactly(AuthSettings.Method.JWT);
     }
 }

@@ -104,7 +104,7 @@ class TenancyTest implements ClusterAccounts {
 
     private AuthenticationStep withClaims(String listener, String claims) throws Exception {
         JsonWebSignature token = new JsonWebSignature();
-        token.setPayload(claims);
+        token.setPayload("{\"exp\":4102444800," + claims.substring(1));
         token.setAlgorithmHeaderValue("HS256");
         token.setKey(new HmacKey(TestLogIn.bytes(SECRET)));
         return connect(listener, "jwt", token.getCompactSerialization());

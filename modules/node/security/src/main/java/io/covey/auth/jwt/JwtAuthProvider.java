@@ -45,8 +45,10 @@ public final class JwtAuthProvider implements AuthProvider {
      * @param userClaim the claim that holds the user
      * @param claims the required values of other claims
      * @param tenantClaim the path of the claim that names the tenant, or the empty string
+     * @param requiresExpiry whether a token without the claim {@code exp} is rejected
      */
-    public record Settings(boolean inUserName, String userClaim, List<ClaimRule> claims, String tenantClaim) {}
+    public record Settings(
+            boolean inUserName, String userClaim, List<ClaimRule> claims, String tenantClaim, boolean requiresExpiry) {}
 
     public JwtAuthProvider(JwtKeySource source, Settings settings, AuthThreadPool threads) {
         this.source = source;
@@ -115,6 +117,10 @@ public final class JwtAuthProvider implements AuthProvider {
     }
 
     private AuthResult accepted(JwtClaims claims, AuthRequest client) throws MalformedClaimException {
+        if (settings.requiresExpiry && claims.getExpirationTime() == null) {
+            return AuthResult.refused("the token has no claim exp, so it would never expire; issue a token with exp,"
+                    + " or set auth.jwt.require-expiry to false");
+        }
         for (ClaimRule rule : settings.claims) {
             String violation = rule.violation(claims, client);
             if (violation != null) {

@@ -90,12 +90,14 @@ class PublishedKeysTest {
         HttpSettings settings =
                 HttpSettings.read(ConfigurationLoader.load(null, Map.of(), List.of(url())), AuthKeys.JWKS);
         tokens = new JwtAuthProvider(
-                new JwksKeySource(settings, 0), new JwtAuthProvider.Settings(false, "sub", List.of(), ""), threads);
+                new JwksKeySource(settings, 0),
+                new JwtAuthProvider.Settings(false, "sub", List.of(), "", true),
+                threads);
     }
 
     private static String token(String algorithm, Key key) throws Exception {
         JsonWebSignature signature = new JsonWebSignature();
-        signature.setPayload("{\"sub\":\"anna\"}");
+        signature.setPayload("{\"sub\":\"anna\",\"aud\":\"mqtt\",\"exp\":4102444800}");
         signature.setAlgorithmHeaderValue(algorithm);
         signature.setKey(key);
         return signature.getCompactSerialization();
@@ -169,7 +171,11 @@ class PublishedKeysTest {
         Path users = Files.writeString(directory.resolve("users"), "bob" + hash);
         String token = token("ES256", first.getPrivateKey());
         try (TestLogIn logIn = new TestLogIn(
-                url(), "auth.jwt.timeout=9000", "auth.password-file=" + users, "auth.password-threads=1")) {
+                url(),
+                "auth.jwt.audience=mqtt",
+                "auth.jwt.timeout=9000",
+                "auth.password-file=" + users,
+                "auth.password-threads=1")) {
             List<CompletableFuture<AuthenticationStep>> waiting = new ArrayList<>();
             for (int i = 0; i < 5; i++) {
                 waiting.add(new CompletableFuture<>());

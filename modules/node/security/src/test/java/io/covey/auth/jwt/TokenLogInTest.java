@@ -163,9 +163,29 @@ class TokenLogInTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"{\"sub\":\"anna\"}", "{\"sub\":\"anna\",\"exp\":null}"})
+    void rejectsATokenWithoutExpiryAsPasswordAndAsAuthenticationData(String json) throws Exception {
+        String token = token(JwtClaims.parse(json), "HS256", HMAC, null);
+        try (TestLogIn logIn = withKeys(SECRET)) {
+            CompletableFuture<AuthenticationStep> enhanced = new CompletableFuture<>();
+            logIn.logIn
+                    .enhanced(TestLogIn.connect("c", null, null), "OAUTH2-JWT", TestLogIn.HERE)
+                    .begin(TestLogIn.bytes(token), enhanced::complete);
+
+            assertThat(List.of(logIn.step("c", "u", token), enhanced.get(TestLogIn.PATIENCE_SECONDS, TimeUnit.SECONDS)))
+                    .allSatisfy(step -> {
+                        assertThat(step.reason()).isNotEqualTo(ReasonCode.SUCCESS);
+                        assertThat(step.why()).contains("no claim exp", "auth.jwt.require-expiry");
+                    });
+        }
+    }
+
     @Test
     void aTokenMayComeAsUserNameAndMayNeverEnd() throws Exception {
-        try (TestLogIn logIn = withKeys(SECRET, "auth.jwt.from=user-name")) {
+        try (TestLogIn logIn = withKeys(SECRET, "auth.jwt.from=user-name", "auth.jwt.require-expiry=false")) {
             JwtClaims claims = new JwtClaims();
             claims.setSubject("anna");
 

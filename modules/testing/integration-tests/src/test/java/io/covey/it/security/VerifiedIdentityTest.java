@@ -80,7 +80,7 @@ class VerifiedIdentityTest {
     static Stream<Client> clients() throws Exception {
         Base64.Encoder url = Base64.getUrlEncoder().withoutPadding();
         String claims =
-                "{\"sub\":\"alice\",\"iss\":\"i\",\"site\":\"oslo\",\"acl\":[{\"permission\":\"allow\",\"action\":\"all\",\"topic\":\"#\"}]}";
+                "{\"sub\":\"alice\",\"exp\":4102444800,\"iss\":\"i\",\"site\":\"oslo\",\"acl\":[{\"permission\":\"allow\",\"action\":\"all\",\"topic\":\"#\"}]}";
         String unsigned = url.encodeToString("{\"alg\":\"HS256\"}".getBytes(UTF_8)) + "."
                 + url.encodeToString(claims.getBytes(UTF_8));
         String signature = Base64.getEncoder().encodeToString(mac("HmacSHA1", "signature"));

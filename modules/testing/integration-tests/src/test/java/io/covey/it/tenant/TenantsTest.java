@@ -113,6 +113,7 @@ class TenantsTest {
     private Wire send(String user, Object tenant, ConnectBytes connect) throws Exception {
         Base64.Encoder url = Base64.getUrlEncoder().withoutPadding();
         JsonObject claims = tenant == null ? JsonObject.of("sub", user) : JsonObject.of("sub", user, "org", tenant);
+        claims.put("exp", 4_102_444_800L);
         String unsigned = url.encodeToString("{\"alg\":\"HS256\"}".getBytes(UTF_8)) + "."
                 + url.encodeToString(claims.toBuffer().getBytes());
         Mac mac = Mac.getInstance("HmacSHA256");
