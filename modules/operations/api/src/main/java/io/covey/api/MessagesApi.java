@@ -136,7 +136,9 @@ public final class MessagesApi {
 
     /** The request of {@link #SUBSCRIBE}. */
     public record SubscribeQuery(
-            @Doc("a Topic Filter") String filter,
+            @Doc(
+                            "a Topic Filter; for a Shared Subscription, the stream has copies of the new messages, and the group keeps its own")
+                    String filter,
             @Doc("the duration of the stream in seconds") @Range(min = 1, max = 3_600) @Default("3600") int seconds,
             @Range(min = 0, max = 1_048_576) @Default("65536") int payloadBytes) {}
 

@@ -231,7 +231,12 @@ public final class TopicCommands {
     }
 
     /** Implements {@code covey subscribe}. */
-    @Command(name = "subscribe", description = "Subscribes to a topic filter and prints the messages as they arrive.")
+    @Command(
+            name = "subscribe",
+            description = {
+                "Subscribes to a topic filter and prints the messages as they arrive.",
+                "It never joins a group: for $share/NAME/FILTER, it prints copies of the new messages."
+            })
     public static final class SubscribeCommand extends OperatorCommand {
         @Parameters(arity = "0..1", paramLabel = "FILTER", description = "the topic filter")
         @Nullable

@@ -10,13 +10,9 @@ import io.covey.management.access.AccessGuard;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.EventStream;
 import io.covey.protocol.Delivery;
-import io.covey.protocol.Properties;
-import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.ControlPacket;
 import io.covey.protocol.packet.SubAck;
-import io.covey.protocol.packet.Subscribe;
-import io.covey.protocol.packet.SubscriptionRequest;
 import io.covey.protocol.topic.TopicFilters;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -35,6 +31,7 @@ public final class MessageStream implements OperatorClient.Listener {
     /** The maximum number of messages in transit from the shard's event loop to the management event loop. */
     private static final int PENDING_MAX = 1_000;
 
+    private static final int WITH_RETAINED_MESSAGES = 0;
     private static final long HEARTBEAT_MILLIS = 15_000;
 
     private final PayloadViews payloads;
@@ -87,8 +84,7 @@ public final class MessageStream implements OperatorClient.Listener {
 
     @Override
     public void connected(OperatorClient client, int receiveMaximum) {
-        client.packet(new Subscribe(
-                1, Properties.EMPTY, List.of(new SubscriptionRequest(filter, QoS.AT_MOST_ONCE, false, true, 0))));
+        client.watch(List.of(filter), WITH_RETAINED_MESSAGES);
     }
 
     @Override

@@ -9,12 +9,17 @@ import io.covey.protocol.Delivery;
 import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
 import io.covey.protocol.ProtocolVersion;
+import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.ConnAck;
 import io.covey.protocol.packet.Connect;
 import io.covey.protocol.packet.ControlPacket;
 import io.covey.protocol.packet.Disconnect;
 import io.covey.protocol.packet.PubAck;
+import io.covey.protocol.packet.Subscribe;
+import io.covey.protocol.packet.SubscriptionRequest;
+import io.covey.protocol.topic.TopicFilters;
+import java.util.List;
 import java.util.UUID;
 
 /**
@@ -78,6 +83,29 @@ public final class OperatorClient extends InProcessClient {
                         null,
                         null,
                         null));
+    }
+
+    /**
+     * Subscribes to copies of the matching messages at QoS 0. A Shared Subscription is replaced by its Topic Filter,
+     * because a member would take the group's messages.
+     */
+    void watch(List<String> filters, int retainHandling) {
+        packet(new Subscribe(
+                1,
+                Properties.EMPTY,
+                filters.stream()
+                        .map(filter -> new SubscriptionRequest(
+                                unshared(filter), QoS.AT_MOST_ONCE, false, true, retainHandling))
+                        .toList()));
+    }
+
+    /** Removes the prefixes of Shared Subscriptions. What follows one may again start with such a prefix. */
+    static String unshared(String filter) {
+        String plain = filter;
+        while (TopicFilters.isValidShared(TopicFilters.canonical(plain))) {
+            plain = TopicFilters.plainFilter(TopicFilters.canonical(plain));
+        }
+        return plain;
     }
 
     /** Disconnects the client. Thread-safe. */

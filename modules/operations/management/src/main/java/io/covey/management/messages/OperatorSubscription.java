@@ -4,13 +4,9 @@ import io.covey.broker.Node;
 import io.covey.control.EventLoop;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
-import io.covey.protocol.Properties;
-import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.ControlPacket;
 import io.covey.protocol.packet.SubAck;
-import io.covey.protocol.packet.Subscribe;
-import io.covey.protocol.packet.SubscriptionRequest;
 import io.vertx.core.Context;
 import io.vertx.core.Promise;
 import java.util.List;
@@ -58,13 +54,7 @@ final class OperatorSubscription implements OperatorClient.Listener {
 
     @Override
     public void connected(OperatorClient connection, int receiveMaximum) {
-        connection.packet(new Subscribe(
-                1,
-                Properties.EMPTY,
-                filters.stream()
-                        .map(filter ->
-                                new SubscriptionRequest(filter, QoS.AT_MOST_ONCE, false, true, NO_RETAINED_MESSAGES))
-                        .toList()));
+        connection.watch(filters, NO_RETAINED_MESSAGES);
     }
 
     @Override
