@@ -123,6 +123,7 @@ public final class Main {
                     "java.util.concurrent.ForkJoinPool.common.parallelism", Integer.toString(COMMON_PARALLELISM_MIN));
         }
         DnsCacheSettings.apply();
+        Terminal.escapeStandardStreams();
         int status = commandLine(args).execute(args);
         if (status != 0) {
             System.exit(status);
@@ -155,12 +156,14 @@ public final class Main {
         withHelp(commandLine);
         commandLine.getSubcommands().values().stream().distinct().forEach(Main::withHelp);
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
+        commandLine.setExpandAtFiles(false); // a payload, a client id or a password may start with @
         commandLine.setExecutionExceptionHandler((exception, command, parsed) -> {
             String error = usageError(exception);
             if (error == null) {
-                throw exception;
+                exception.printStackTrace(Terminal.escaping(command.getErr()));
+                return CommandLine.ExitCode.SOFTWARE;
             }
-            command.getErr().println("covey: " + error);
+            Terminal.escaping(command.getErr()).println("covey: " + error);
             // The systemd unit restarts after any status but OPERATOR_ERROR.
             return unwrap(exception) instanceof AddressMissingException
                     ? CommandLine.ExitCode.SOFTWARE
@@ -169,7 +172,7 @@ public final class Main {
         commandLine.setParameterExceptionHandler((error, arguments) -> {
             CommandLine command = error.getCommandLine();
             String name = command.getCommandSpec().qualifiedName();
-            command.getErr().println("covey: " + typingError(error) + "; see " + name + " --help");
+            Terminal.escaping(command.getErr()).println("covey: " + typingError(error) + "; see " + name + " --help");
             return OPERATOR_ERROR;
         });
         return commandLine;
@@ -321,24 +324,22 @@ public final class Main {
                 throw new ConfigurationException(
                         "--file-only needs a configuration file, and excludes --set and --start-plugins");
             }
-            CommandLine command = Terminal.commandLine(spec);
             ConfigurationLoader.checkEntries(file)
-                    .forEach(warning -> command.getErr().println("covey: " + warning));
-            command.getOut()
+                    .forEach(warning -> Terminal.err(spec).println("covey: " + warning));
+            Terminal.out(spec)
                     .println(
                             "the keys and values in " + file + " are valid; the files that they name were not checked");
-            command.getOut().flush();
+            Terminal.out(spec).flush();
         }
 
         private void checkAll() {
             Configuration configuration = options.load();
             List<String> warnings = ServerProcess.check(configuration, startPlugins);
-            CommandLine command = Terminal.commandLine(spec);
-            configuration.warnings().forEach(warning -> command.getErr().println("covey: " + warning));
-            warnings.forEach(warning -> command.getErr().println("covey: " + warning));
-            command.getOut().println("# " + options.source().description());
-            command.getOut().print(configuration.describe());
-            command.getOut().flush();
+            configuration.warnings().forEach(warning -> Terminal.err(spec).println("covey: " + warning));
+            warnings.forEach(warning -> Terminal.err(spec).println("covey: " + warning));
+            Terminal.out(spec).println("# " + options.source().description());
+            Terminal.out(spec).print(configuration.describe());
+            Terminal.out(spec).flush();
         }
     }
 }

@@ -4,6 +4,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.LayoutBase;
 import io.covey.broker.spi.Redaction;
+import io.covey.redaction.ControlCharacters;
 import io.vertx.core.json.JsonObject;
 
 /** Formats a log event as one line of JSON. Logback's own JSON encoder would not redact tokens. */
@@ -18,6 +19,6 @@ final class JsonLogLayout extends LayoutBase<ILoggingEvent> {
         if (event.getThrowableProxy() != null) {
             line.put("exception", Redaction.tokens(ThrowableProxyUtil.asString(event.getThrowableProxy())));
         }
-        return LogSanitizer.escapeUnsafe(line.encode()) + "\n"; // these escape sequences are valid in JSON strings
+        return ControlCharacters.escape(line.encode()) + "\n"; // these escape sequences are valid in JSON strings
     }
 }

@@ -3,6 +3,7 @@ package io.covey.server;
 import ch.qos.logback.classic.pattern.ThrowableProxyConverter;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import io.covey.broker.spi.Redaction;
+import io.covey.redaction.ControlCharacters;
 import java.util.regex.Pattern;
 
 /**
@@ -11,10 +12,6 @@ import java.util.regex.Pattern;
  */
 public final class LogSanitizer extends ThrowableProxyConverter {
     private static final Pattern LINE_BREAKS = Pattern.compile("[\\r\\n]+");
-
-    /** Control characters, Unicode line separators and bidirectional overrides. */
-    private static final Pattern UNSAFE =
-            Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}\\x{202A}-\\x{202E}\\x{2066}-\\x{2069}]");
 
     private static final String INDENT = "    ";
 
@@ -31,13 +28,6 @@ public final class LogSanitizer extends ThrowableProxyConverter {
     }
 
     private static String escape(String text) {
-        return escapeUnsafe(Redaction.tokens(text));
-    }
-
-    /** Replaces characters that could forge a line or control a terminal with escape sequences. */
-    static String escapeUnsafe(String text) {
-        return UNSAFE.matcher(text)
-                .replaceAll(
-                        found -> String.format("\\\\u%04x", (int) found.group().charAt(0)));
+        return ControlCharacters.escape(Redaction.tokens(text));
     }
 }

@@ -93,9 +93,7 @@ public final class AccessCommand implements Callable<Integer> {
         CheckResult response = publish
                 ? TopicPrecheck.publish(topic, clientId, LimitReader.session(configuration), acl)
                 : acl.apply(topic);
-        CommandLine command = Terminal.commandLine(spec);
-        command.getOut().println(describe(configuration, response));
-        command.getOut().flush();
+        Terminal.out(spec).println(describe(configuration, response));
         return response.allowed() ? 0 : DENIED;
     }
 

@@ -112,7 +112,7 @@ public final class RuleCommand implements Callable<Integer> {
             if (options.isExplicit()) {
                 throw unusable;
             }
-            Terminal.commandLine(spec).getErr().println("covey: testing without plugins: " + unusable.getMessage());
+            Terminal.err(spec).println("covey: testing without plugins: " + unusable.getMessage());
             return ConfigurationLoader.load(null, Map.of(), List.of());
         }
     }
@@ -120,25 +120,24 @@ public final class RuleCommand implements Callable<Integer> {
     private int evaluate(Rule rule) {
         Template format = parse("--template", template, Template::parse);
         RuleInput input = input();
-        CommandLine command = Terminal.commandLine(spec);
         for (String field : rule.missingEventFields()) {
-            command.getErr().println("covey: '" + field + "' " + Rule.MISSING_EVENT_FIELD);
+            Terminal.err(spec).println("covey: '" + field + "' " + Rule.MISSING_EVENT_FIELD);
         }
         List<String> lines;
         try {
             List<Row> rows = rule.evaluate(input);
             lines = rows.stream().map(format::render).toList();
         } catch (RuleException e) {
-            command.getErr().println("covey: the rule failed: " + e.getMessage());
+            Terminal.err(spec).println("covey: the rule failed: " + e.getMessage());
             return RULE_FAILED;
         }
-        lines.forEach(command.getOut()::println);
-        command.getOut().flush();
+        lines.forEach(Terminal.out(spec)::println);
+        Terminal.out(spec).flush();
         if (lines.isEmpty()) {
             String why = rule.matches(topic)
                     ? "a condition is false, or FOREACH found no array elements"
                     : "the topic does not match FROM";
-            command.getErr().println("covey: no output: " + why);
+            Terminal.err(spec).println("covey: no output: " + why);
         }
         return 0;
     }

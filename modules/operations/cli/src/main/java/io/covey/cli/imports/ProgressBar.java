@@ -1,5 +1,7 @@
 package io.covey.cli.imports;
 
+import io.covey.cli.terminal.Terminal;
+
 /** Shows on standard error how many lines are done. Without a terminal, it prints a line for each tenth. */
 final class ProgressBar implements AutoCloseable {
     private static final int WIDTH = 30;
@@ -27,7 +29,8 @@ final class ProgressBar implements AutoCloseable {
         int filled = WIDTH * percent / 100;
         String text = activity + " [" + "#".repeat(filled) + ".".repeat(WIDTH - filled) + "] " + percent + "% " + done
                 + "/" + total + " lines";
-        System.err.print(isTerminal ? "\r" + text : text + System.lineSeparator());
+        Terminal.control(System.err, isTerminal ? "\r" : "");
+        System.err.print(isTerminal ? text : text + System.lineSeparator());
     }
 
     @Override

@@ -76,7 +76,7 @@ public final class ImportCommand implements Runnable {
 
     private void translate() {
         CommandLine command = Terminal.commandLine(spec);
-        PrintWriter err = command.getErr();
+        PrintWriter err = Terminal.err(spec);
         ImportResult result = new ImportResult(ignored);
         new BrokerImport(result, new DockerSetup(file, volumes, result), outputDirectory).translate(file);
         result.warnings.forEach(warning -> err.println("covey: warning: " + warning));
@@ -89,8 +89,7 @@ public final class ImportCommand implements Runnable {
         if (output != null) {
             return;
         }
-        command.getOut().print(HEADER + result.yaml());
-        command.getOut().flush();
+        Terminal.printFile(spec, HEADER + result.yaml());
         if (command.getOut().checkError() || System.out.checkError()) {
             throw new ConfigurationException("cannot write the configuration to standard output");
         }

@@ -27,6 +27,7 @@ import io.covey.api.ExportApi.StateImported;
 import io.covey.api.binding.ApiJson;
 import io.covey.cli.rest.ApiResponse;
 import io.covey.cli.terminal.Table;
+import io.covey.cli.terminal.Terminal;
 import io.covey.config.ConfigurationException;
 import io.covey.config.Spelling;
 import io.vertx.core.json.JsonArray;
@@ -71,7 +72,7 @@ public final class ClusterCommands {
             while (true) {
                 ApiResponse<ClusterStatus> response = client().send(ClusterApi.NODES);
                 if (!once && !json() && System.console() != null) {
-                    System.out.print(CLEAR);
+                    Terminal.control(System.out, CLEAR);
                 }
                 print(response, table(response.value().nodes()));
                 int status = reportMissing(response.value().missing());

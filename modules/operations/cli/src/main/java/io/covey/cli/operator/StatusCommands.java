@@ -22,6 +22,7 @@ import io.covey.api.health.HealthFinding;
 import io.covey.api.verdict.HealthVerdict;
 import io.covey.cli.rest.ApiResponse;
 import io.covey.cli.terminal.Table;
+import io.covey.cli.terminal.Terminal;
 import io.covey.config.ConfigurationException;
 import io.vertx.core.json.Json;
 import java.time.Duration;
@@ -34,8 +35,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** The commands that summarize a cluster, its bridges and its administrative state. */
 public final class StatusCommands {
@@ -252,6 +255,10 @@ public final class StatusCommands {
         @Option(names = "--all", description = "print everything, as a file for `covey configuration --import`")
         boolean all;
 
+        @Spec
+        @Nullable
+        CommandSpec spec;
+
         @Override
         public Integer call() throws InterruptedException {
             if (all && users) {
@@ -265,13 +272,13 @@ public final class StatusCommands {
             } else if (all) {
                 System.out.print(ExportFile.format(response.json()));
             } else if (users) {
-                System.out.print(response.value().passwordFile());
+                Terminal.printFile(spec, response.value().passwordFile());
                 while (response.value().next() != null) {
                     response = client().send(
                                     ExportApi.EXPORT,
                                     new ExportApi.ExportQuery(
                                             limit, response.value().next()));
-                    System.out.print(response.value().passwordFile());
+                    Terminal.printFile(spec, response.value().passwordFile());
                 }
             } else {
                 // A JSON string is a valid YAML scalar.

@@ -1,6 +1,9 @@
 package io.covey.cli.terminal;
 
+import io.covey.redaction.ControlCharacters;
+import java.io.PrintStream;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -10,11 +13,40 @@ public final class Terminal {
     private Terminal() {}
 
     public static PrintWriter out(@Nullable CommandSpec spec) {
-        return commandLine(spec).getOut();
+        return escaping(commandLine(spec).getOut());
     }
 
     public static PrintWriter err(@Nullable CommandSpec spec) {
-        return commandLine(spec).getErr();
+        return escaping(commandLine(spec).getErr());
+    }
+
+    /** Makes {@link System#out} and {@link System#err} escape the control characters of all text that they print. */
+    public static void escapeStandardStreams() {
+        System.setOut(new EscapingStream(System.out));
+        System.setErr(new EscapingStream(System.err));
+    }
+
+    /** Returns a writer that escapes control characters, and flushes each line. */
+    public static PrintWriter escaping(PrintWriter target) {
+        return new PrintWriter(target, true) {
+            @Override
+            public void write(String text) {
+                super.write(ControlCharacters.escapeInLines(text));
+            }
+        };
+    }
+
+    /** Writes a control sequence of the command itself. */
+    public static void control(PrintStream stream, String sequence) {
+        stream.writeBytes(sequence.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** Prints the content of a file, which must stay unchanged if the output is redirected. */
+    @SuppressWarnings("SystemConsoleNull") // escaping is the safe choice if a console is not a terminal
+    public static void printFile(@Nullable CommandSpec spec, String content) {
+        PrintWriter out = System.console() == null ? commandLine(spec).getOut() : out(spec);
+        out.print(content);
+        out.flush();
     }
 
     public static CommandLine commandLine(@Nullable CommandSpec spec) {
@@ -29,9 +61,6 @@ public final class Terminal {
      * sequences.
      */
     public static String printable(String text) {
-        return text.codePoints()
-                .map(character -> Character.isISOControl(character) ? '?' : character)
-                .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
-                .toString();
+        return ControlCharacters.replace(text);
     }
 }
