@@ -18,6 +18,7 @@ import io.covey.management.clients.SessionRoutes;
 import io.covey.management.cluster.Drain;
 import io.covey.management.cluster.DrainRoutes;
 import io.covey.management.http.ApiException;
+import io.covey.management.http.DotSegments;
 import io.covey.management.http.Responses;
 import io.covey.management.http.Routes;
 import io.covey.observability.BrokerMetrics;
@@ -137,6 +138,7 @@ public final class ManagementServer {
         Router router = Router.router(vertx);
         AccessGuard guard = new AccessGuard(access, metrics);
         vertx.setPeriodic(REPETITIONS_MILLIS, timer -> guard.tick());
+        router.route().handler(DotSegments::handle);
         open(router, "/metrics").handler(guard::checkMetrics);
         open(router, "/metrics").handler(context -> context.response()
                 .putHeader("content-type", "text/plain; version=0.0.4; charset=utf-8")

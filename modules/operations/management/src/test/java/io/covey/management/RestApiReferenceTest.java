@@ -36,6 +36,8 @@ class RestApiReferenceTest {
             - A value of the wrong type gets status 400 with the name of the field, unless its meaning is unambiguous:
               `"true"` is read as a boolean, and `"1"` or `1.0` in a body as a whole number. A field that is `null` counts as
               absent, but `null` as the value of a configuration key is rejected.
+            - Percent-encode a name in a path. Most HTTP clients remove the names `.` and `..`, so write `-` instead, and put
+              the name into the query: `/api/v1/clients/-/queue?pathParameter=..`.
             - If nodes or partitions do not respond, a query returns a partial result, and `missing` names them.
             - A change has status 200 if at least one node applied it, so check `failed` and `missing.nodes`. With
               `"stored": true`, the missing nodes apply it later; otherwise repeat it. `warnings` names its side effects.

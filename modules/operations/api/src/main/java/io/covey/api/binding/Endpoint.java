@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,14 @@ public record Endpoint<Q, R>(
             Map<Integer, String> responses,
             Map<String, String> streams) {}
 
+    /**
+     * The query parameter that holds the value of a route's path parameter, which is then written as {@code -}. HTTP
+     * clients and proxies remove the path segments {@code .} and {@code ..}, even if they are percent-encoded.
+     */
+    public static final String NAME_IN_QUERY = "pathParameter";
+
+    private static final Pattern PATH_PARAMETER = Pattern.compile("\\{\\w+}");
+
     public static Builder get(String path) {
         return new Builder("GET", path);
     }
@@ -73,6 +82,16 @@ public record Endpoint<Q, R>(
                         .toList();
     }
 
+    /** Returns a pattern for the paths of this route. Its group is the path parameter, if the route has one. */
+    public Pattern pathPattern() {
+        return Pattern.compile(PATH_PARAMETER.matcher(path).replaceAll(allowsSlashes ? "([^?]+)" : "([^/?]+)"));
+    }
+
+    /** Returns the path and query that pass a percent-encoded path parameter as {@link #NAME_IN_QUERY}. */
+    public String uriWithNameInQuery(String name) {
+        return PATH_PARAMETER.matcher(path).replaceAll("-") + "?" + NAME_IN_QUERY + "=" + name;
+    }
+
     public boolean isInPath(ApiField parameter) {
         return path.contains("{" + parameter.name() + "}");
     }
@@ -98,7 +117,10 @@ public record Endpoint<Q, R>(
         StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
         for (ApiField parameter : parameters()) {
             Object value = values.getValue(parameter.name());
-            if (isInPath(parameter)) {
+            if (isInPath(parameter) && (".".equals(value) || "..".equals(value))) {
+                filled = filled.replace("{" + parameter.name() + "}", "-");
+                query.add(NAME_IN_QUERY + "=" + value);
+            } else if (isInPath(parameter)) {
                 filled = filled.replace("{" + parameter.name() + "}", encode(value));
             } else if (value != null && !value.equals(parameter.defaultValue())) {
                 query.add(parameter.name() + "=" + encode(value));

@@ -11,6 +11,7 @@ import io.covey.api.Missing;
 import io.covey.api.RestApi;
 import io.covey.api.binding.ApiField;
 import io.covey.api.binding.ApiJson;
+import io.covey.api.binding.Endpoint;
 import io.covey.broker.spi.Redaction;
 import io.covey.bucket.model.AdminRecords;
 import io.covey.management.access.AccessGuard;
@@ -65,9 +66,11 @@ public final class AuditLog implements Routes {
     /** No route takes a secret in its URL, so only a rejected parameter can be one. */
     private static final class KnownParameters {
         // Loaded at the first change, because reflection over all routes would delay the start.
-        static final Set<String> NAMES = RestApi.endpoints().stream()
-                .flatMap(endpoint -> endpoint.parameters().stream())
-                .map(ApiField::name)
+        static final Set<String> NAMES = Stream.concat(
+                        Stream.of(Endpoint.NAME_IN_QUERY),
+                        RestApi.endpoints().stream()
+                                .flatMap(endpoint -> endpoint.parameters().stream())
+                                .map(ApiField::name))
                 .collect(Collectors.toSet());
     }
 

@@ -39,9 +39,12 @@ public final class ParameterCheck {
                 .filter(field -> !endpoint.isInPath(field))
                 .map(ApiField::name)
                 .toList();
-        Map<String, String> given = new HashMap<>(context.pathParams());
+        Map<String, String> given = pathParameters(context, endpoint);
         for (Map.Entry<String, String> each : context.queryParams()) {
             String name = each.getKey();
+            if (name.equals(Endpoint.NAME_IN_QUERY)) {
+                continue;
+            }
             if (!known.contains(name)) {
                 throw unknown(name, known, changes);
             }
@@ -57,6 +60,23 @@ public final class ParameterCheck {
         RequestReader<Q> reader = new RequestReader<>(endpoint, given, body == null ? "" : body.toString());
         context.put(IS_DRY_RUN, reader.isDryRun());
         return reader;
+    }
+
+    private static Map<String, String> pathParameters(RoutingContext context, Endpoint<?, ?> endpoint) {
+        Map<String, String> given = new HashMap<>(context.pathParams());
+        List<String> names = context.queryParam(Endpoint.NAME_IN_QUERY);
+        if (!names.isEmpty()) {
+            String parameter = endpoint.parameters().stream()
+                    .filter(endpoint::isInPath)
+                    .map(ApiField::name)
+                    .findFirst()
+                    .orElse("");
+            if (names.size() > 1 || names.get(0).isEmpty() || !given.replace(parameter, "-", names.get(0))) {
+                throw new ApiException("the parameter " + Endpoint.NAME_IN_QUERY
+                        + " takes one name, and needs - in place of that name in the path");
+            }
+        }
+        return given;
     }
 
     private static ApiException unknown(String name, List<String> known, boolean changes) {

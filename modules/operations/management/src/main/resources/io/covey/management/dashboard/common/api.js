@@ -24,12 +24,22 @@ export function withQuery(path, parameters) {
   return given.length === 0 ? path : `${path}?${new URLSearchParams(given)}`;
 }
 
+/**
+ * Moves the name . or .. into the query, because the browser would remove such a segment from the path.
+ *
+ * @param {string} path
+ */
+function withoutDotSegment(path) {
+  const [, before, name, after, query] = /^([^?]*\/)(\.\.?)(\/[^?]*)?(?:\?(.*))?$/.exec(path) ?? [];
+  return name ? `${before}-${after ?? ''}?pathParameter=${name}${query ? `&${query}` : ''}` : path;
+}
+
 export async function ask(path, {method = 'GET', body, signal, version, timeoutMillis = PATIENCE_MILLIS} = {}) {
   const limit = new AbortController();
   const timeout = setTimeout(() => limit.abort(), timeoutMillis);
   let response;
   try {
-    response = await withSession(() => fetch(`api/v1/${path}`, {
+    response = await withSession(() => fetch(`api/v1/${withoutDotSegment(path)}`, {
       method,
       // The header passes the CSRF check behind a proxy that rewrites Host.
       headers: {'x-covey-dashboard': '1', ...(body && {'content-type': 'application/json'}), ...(version && {'if-match': `"${version}"`})},
