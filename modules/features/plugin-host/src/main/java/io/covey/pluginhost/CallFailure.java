@@ -1,5 +1,6 @@
 package io.covey.pluginhost;
 
+import io.covey.redaction.SecretMask;
 import io.covey.targets.Reasons;
 import java.util.Locale;
 import java.util.Objects;
@@ -28,13 +29,16 @@ final class CallFailure extends RuntimeException {
         this.reason = reason;
     }
 
-    static CallFailure thrown(Throwable thrown) {
+    static CallFailure thrown(Throwable thrown, SecretMask secrets) {
         if (thrown instanceof CallFailure failure) {
             return failure;
         }
         // The text of a ServiceConfigurationError or an ExceptionInInitializerError lacks the actual problem.
         Throwable cause = thrown instanceof Error ? thrown.getCause() : null;
-        return new CallFailure(Reason.ERROR, "threw " + thrown + (cause == null ? "" : ", caused by " + cause), thrown);
+        return new CallFailure(
+                Reason.ERROR,
+                secrets.maskIn("threw " + thrown + (cause == null ? "" : ", caused by " + cause)),
+                thrown);
     }
 
     /** Returns whether the plugin uses a class that none of its jars contains. */

@@ -113,7 +113,7 @@ final class CallPool implements AutoCloseable {
                 T value = code.call();
                 outcome = () -> result.complete(value);
             } catch (Throwable thrown) { // includes NoClassDefFoundError and StackOverflowError
-                CallFailure failure = CallFailure.thrown(thrown);
+                CallFailure failure = CallFailure.thrown(thrown, runtime.secrets);
                 outcome = () -> fail(failure);
             }
             boolean inTime = advance(State.RUNNING, State.DONE);

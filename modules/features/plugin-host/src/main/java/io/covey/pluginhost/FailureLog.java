@@ -1,8 +1,10 @@
 package io.covey.pluginhost;
 
 import io.covey.observability.Metric;
+import io.covey.redaction.RedactedException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
@@ -38,11 +40,19 @@ final class FailureLog {
     void report(CallFailure failure) {
         counter(failure.reason).increment();
         if (isDue(failure.reason.label())) {
+            Throwable cause = failure.isMissingClass() ? null : failure.getCause();
+            // What a function throws is a rule's error, and often quotes the payload.
+            boolean mayQuote = kind.equals("function") && cause != null && failure.reason == CallFailure.Reason.ERROR;
             LOG.warn(
                     "a call of a plugin failed; {} reason={}",
                     subject,
-                    failure.getMessage(),
-                    failure.isMissingClass() ? null : failure.getCause());
+                    mayQuote
+                            ? "threw "
+                                    + Objects.requireNonNull(cause).getClass().getName()
+                            : failure.getMessage(),
+                    mayQuote
+                            ? RedactedException.withoutMessages(cause)
+                            : RedactedException.masked(cause, runtime.secrets));
         }
     }
 

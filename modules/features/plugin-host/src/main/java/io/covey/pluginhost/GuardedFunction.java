@@ -75,7 +75,7 @@ final class GuardedFunction implements Consumer<FunctionCall> {
             throw rule; // an argument of the wrong type is the message's fault
         }
         if (thrown != null) {
-            throw reported(CallFailure.thrown(thrown));
+            throw reported(CallFailure.thrown(thrown, runtime.secrets));
         }
     }
 

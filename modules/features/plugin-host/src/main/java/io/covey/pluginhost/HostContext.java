@@ -52,7 +52,7 @@ final class HostContext implements PluginContext {
         this.configuration = configuration;
         this.nodeName = nodeName;
         this.options = new OptionSection(configuration, PluginKeys.DIRECTORY.named(runtime.name));
-        this.logger = new PluginLogger(LoggerFactory.getLogger("io.covey.plugin." + runtime.name));
+        this.logger = new PluginLogger(LoggerFactory.getLogger("io.covey.plugin." + runtime.name), runtime.secrets);
         this.publisher = new PluginPublisher(runtime);
     }
 
@@ -79,7 +79,7 @@ final class HostContext implements PluginContext {
 
     @Override
     public Options options() {
-        return new PluginOptions(options);
+        return new PluginOptions(options, runtime.secrets);
     }
 
     @Override

@@ -125,7 +125,7 @@ final class LoadedPlugin {
         } catch (ExecutionException failed) {
             Throwable failure = Objects.requireNonNull(failed.getCause());
             throw new ConfigurationException(problem + ": the plugin " + failure.getMessage()
-                    + (CallFailure.thrown(failure).isMissingClass()
+                    + (CallFailure.thrown(failure, runtime.secrets).isMissingClass()
                             ? "; copy the jar with that class into the plugin's directory"
                             : ""));
         }

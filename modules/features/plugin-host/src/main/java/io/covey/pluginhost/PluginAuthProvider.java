@@ -14,6 +14,7 @@ import io.covey.plugin.Authenticator;
 import io.covey.plugin.UserProperty;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.Utf8;
+import io.covey.redaction.SecretMask;
 import io.covey.targets.Reasons;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -31,12 +32,14 @@ final class PluginAuthProvider implements AuthProvider {
 
     private final String name;
     private final String subject;
+    private final SecretMask secrets;
     private final Authenticator authenticator;
     private final CallPool calls;
     private final int timeoutMillis;
 
     PluginAuthProvider(PluginRuntime runtime, Configuration configuration, Authenticator authenticator) {
         this.name = "plugin " + runtime.name;
+        this.secrets = runtime.secrets;
         this.subject = "the plugin " + runtime.name;
         this.authenticator = authenticator;
         this.calls = new CallPool(
@@ -56,7 +59,7 @@ final class PluginAuthProvider implements AuthProvider {
     @Override
     public void check(AuthRequest client, Consumer<AuthResult> answer) {
         var unused = calls.call(timeoutMillis, () -> authenticate(client))
-                .exceptionally(thrown -> refusal(CallFailure.thrown(thrown)))
+                .exceptionally(thrown -> refusal(CallFailure.thrown(thrown, secrets)))
                 .thenAccept(answer);
     }
 

@@ -1,5 +1,7 @@
 package io.covey.pluginhost;
 
+import io.covey.redaction.RedactedException;
+import io.covey.redaction.SecretMask;
 import java.text.MessageFormat;
 import java.util.Arrays;
 import java.util.Locale;
@@ -8,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Writes a plugin's log through SLF4J. It uses only the methods of version 1.7, which an embedding program may have. */
-record PluginLogger(Logger log) implements System.Logger {
+record PluginLogger(Logger log, SecretMask secrets) implements System.Logger {
     @Override
     public String getName() {
         return log.getName();
@@ -51,7 +53,12 @@ record PluginLogger(Logger log) implements System.Logger {
         return bundle != null && bundle.containsKey(key) ? bundle.getString(key) : key;
     }
 
-    private void write(Level level, String message, @Nullable Throwable thrown) {
+    private void write(Level level, String text, @Nullable Throwable cause) {
+        if (!isLoggable(level)) {
+            return;
+        }
+        String message = secrets.maskIn(String.valueOf(text));
+        Throwable thrown = RedactedException.masked(cause, secrets);
         switch (level) {
             case ALL, TRACE -> log.trace(message, thrown);
             case DEBUG -> log.debug(message, thrown);

@@ -2,12 +2,13 @@ package io.covey.pluginhost;
 
 import io.covey.config.OptionSection;
 import io.covey.plugin.Options;
+import io.covey.redaction.SecretMask;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
 /** An {@code options} section as a plugin sees it. */
-record PluginOptions(OptionSection section) implements Options {
+record PluginOptions(OptionSection section, SecretMask secrets) implements Options {
     @Override
     public Set<String> keys() {
         return section.keys();
@@ -15,12 +16,14 @@ record PluginOptions(OptionSection section) implements Options {
 
     @Override
     public String string(String key) {
-        return section.string(key);
+        String value = section.string(key);
+        secrets.addProperty(key, value);
+        return value;
     }
 
     @Override
     public String string(String key, String defaultValue) {
-        return section.string(key, defaultValue);
+        return section.string(key, "").isEmpty() ? defaultValue : string(key);
     }
 
     @Override
@@ -40,12 +43,16 @@ record PluginOptions(OptionSection section) implements Options {
 
     @Override
     public List<String> list(String key) {
-        return section.list(key);
+        List<String> values = section.list(key);
+        values.forEach(value -> secrets.addProperty(key, value));
+        return values;
     }
 
     @Override
     public String secret(String key) {
-        return section.secret(key);
+        String secret = section.secret(key);
+        secrets.add(secret);
+        return secret;
     }
 
     @Override

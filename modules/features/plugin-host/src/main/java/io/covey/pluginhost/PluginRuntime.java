@@ -2,6 +2,7 @@ package io.covey.pluginhost;
 
 import io.covey.observability.Meters;
 import io.covey.observability.Metric;
+import io.covey.redaction.SecretMask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
@@ -17,6 +18,9 @@ final class PluginRuntime {
     final ClassLoader loader;
     final Meters meters;
     final LongAdder stuckCalls;
+    /** The secrets that the plugin has read from its options and from those of its sinks. */
+    final SecretMask secrets = new SecretMask();
+
     /** Enforces the deadlines, so it never runs plugin code. */
     final ScheduledThreadPoolExecutor timer;
 

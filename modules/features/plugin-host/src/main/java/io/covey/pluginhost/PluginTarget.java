@@ -7,6 +7,7 @@ import io.covey.plugin.Sink;
 import io.covey.plugin.SinkFactory;
 import io.covey.plugin.SinkResult;
 import io.covey.plugin.SinkRow;
+import io.covey.redaction.SecretMask;
 import io.covey.targets.QueueIdentity;
 import io.covey.targets.Reasons;
 import io.covey.targets.SinkRecord;
@@ -35,6 +36,7 @@ final class PluginTarget implements SinkTarget {
     private static final Duration DELAY_MAX = Duration.ofHours(1);
 
     private final String subject;
+    private final SecretMask secrets;
     private final Sink sink;
     private final int concurrency;
     private final int timeoutMillis;
@@ -55,13 +57,14 @@ final class PluginTarget implements SinkTarget {
     PluginTarget(PluginRuntime runtime, Configuration configuration, String name, SinkFactory factory)
             throws Exception {
         OptionSection options = new OptionSection(configuration, TargetKeys.PLUGIN.named(name));
-        this.sink = CallFailure.requireResult(factory.create(name, new PluginOptions(options)));
+        this.sink = CallFailure.requireResult(factory.create(name, new PluginOptions(options, runtime.secrets)));
         options.rejectUnread();
         this.concurrency = sink.concurrency();
         if (concurrency < 1 || concurrency > CONCURRENCY_MAX) {
             throw CallFailure.invalid(
                     "returned a sink with the concurrency " + concurrency + "; expected 1 to " + CONCURRENCY_MAX);
         }
+        this.secrets = runtime.secrets;
         this.subject = "the plugin " + runtime.name;
         this.timeoutMillis = configuration.millis(TargetKeys.TIMEOUT.named(name));
         this.batchRecords = configuration.get(TargetKeys.BATCH_SIZE.named(name));
@@ -136,11 +139,12 @@ final class PluginTarget implements SinkTarget {
         };
     }
 
-    private static WriteResult convert(SinkResult result, int rows) {
+    private WriteResult convert(SinkResult result, int rows) {
         if (result.isDelivered()) {
             return WriteResult.DELIVERED;
         }
-        String reason = result.reason().isBlank() ? "the plugin gave no reason" : Reasons.line(result.reason());
+        String reason =
+                result.reason().isBlank() ? "the plugin gave no reason" : Reasons.line(secrets.maskIn(result.reason()));
         if (!result.isRejected()) {
             return new WriteResult.Retry(0, reason, Collections.min(List.of(result.delay(), DELAY_MAX)), Cause.TARGET);
         }
@@ -191,7 +195,7 @@ final class PluginTarget implements SinkTarget {
                     .<SinkRow>map(record -> new PluginRow(queue, record))
                     .toList();
             return callOpened(() -> deliver(rows))
-                    .exceptionally(failure -> retry(failure, causeOf(CallFailure.thrown(failure))));
+                    .exceptionally(failure -> retry(failure, causeOf(CallFailure.thrown(failure, secrets))));
         }
 
         private WriteResult deliver(List<SinkRow> rows) throws Exception {

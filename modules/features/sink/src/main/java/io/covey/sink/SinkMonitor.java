@@ -3,7 +3,9 @@ package io.covey.sink;
 import io.covey.protocol.Message;
 import io.covey.protocol.pacing.LogThrottle;
 import io.covey.protocol.topic.Namespace;
+import io.covey.redaction.RedactedException;
 import io.covey.rules.value.RuleException;
+import io.covey.targets.Reasons;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Set;
@@ -80,21 +82,22 @@ final class SinkMonitor {
         if (ruleLog.tryAcquire(TimeUnit.MILLISECONDS.toNanos(message.publishedAtMillis()))) {
             LOG.warn(
                     "rule failed on a message, which becomes a dead letter; sink={} clientId={} topic={} reason={}"
-                            + " total={} error={}",
+                            + " total={}; see the error with: covey sinks {}",
                     name,
                     clientId,
                     message.topic(),
                     label,
                     count,
-                    error.getMessage(),
-                    error instanceof RuleException ? error.getCause() : error);
+                    name,
+                    RedactedException.withoutMessages(error instanceof RuleException ? error.getCause() : error));
         }
     }
 
-    synchronized void writeFailed(int queue, String reason, long nowMillis) {
+    /** @param mayQuote whether the reason concerns the records, so that it may quote a payload */
+    synchronized void writeFailed(int queue, String reason, boolean mayQuote, long nowMillis) {
         retried++;
         problems.put(queue, reason);
-        logOutage(reason, nowMillis);
+        logOutage(mayQuote ? Reasons.code(reason) + "; see the error with: covey sinks " + name : reason, nowMillis);
     }
 
     synchronized void connecting() {
@@ -128,11 +131,12 @@ final class SinkMonitor {
         blocked.put(queue, new Blocked(row, skip, logged || logs));
         if (logs) {
             LOG.warn(
-                    "a row blocks a queue of a sink; sink={} row={} reason={}; fix the cause, or run:"
+                    "a row blocks a queue of a sink; sink={} row={} reason={}; fix the cause that `covey sinks {}` shows, or run:"
                             + " covey sinks {} --skip {}",
                     name,
                     row.id(),
-                    row.failure().reason(),
+                    Reasons.code(row.failure().reason()),
+                    name,
                     name,
                     row.id());
         }
@@ -158,7 +162,11 @@ final class SinkMonitor {
     private void logOutage(String reason, long nowMillis) {
         if (retryLog.tryAcquire(TimeUnit.MILLISECONDS.toNanos(nowMillis))) {
             outageLogged = true;
-            LOG.warn("sink cannot deliver, retrying; sink={} queued={} reason={}", name, backlog.queued(), reason);
+            LOG.warn(
+                    "sink cannot deliver, retrying; sink={} queued={} reason={}",
+                    name,
+                    backlog.queued(),
+                    Reasons.withoutResponse(reason));
         }
     }
 
@@ -177,11 +185,12 @@ final class SinkMonitor {
         if (deadLetterLog.tryAcquire(TimeUnit.MILLISECONDS.toNanos(nowMillis))) {
             LOG.warn(
                     "sink moved a row to its dead-letter queue; sink={} topic={} total={} reason={}; fix the cause and"
-                            + " replay the dead letters",
+                            + " replay the dead letters, whose errors this lists: covey sinks {} --dead-letters",
                     name,
                     entry.topic(),
                     deadLettered,
-                    reason);
+                    Reasons.code(reason),
+                    name);
         }
     }
 

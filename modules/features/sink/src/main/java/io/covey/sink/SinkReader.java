@@ -165,9 +165,9 @@ final class SinkReader {
 
     private ConfigurationException invalid(Key<?> key, IllegalArgumentException cause) {
         Key<?> named = key.named(name);
-        return new ConfigurationException(
-                named + ": '" + configuration.text(named).replaceAll("\\s+", " ") + "' (from "
-                        + configuration.source(named) + ") is invalid: " + cause.getMessage());
+        return new ConfigurationException(named + ": '"
+                + String.valueOf(configuration.shown(named.name())).replaceAll("\\s+", " ") + "' (from "
+                + configuration.source(named) + ") is invalid: " + cause.getMessage());
     }
 
     private Supplier<Destination> external(String type, Rule rule) {

@@ -304,7 +304,7 @@ final class SinkWorker implements SinkQueueReader.Listener {
     private void failed(int remaining, long millis, WriteResult.Retry retry) {
         Cause cause = causeOf(retry);
         boolean isFirst = failingSinceMillis == NONE && !batchSize.isBisecting();
-        reportFailure(retry.reason());
+        reportFailure(retry.reason(), retry.cause() == Cause.RECORD || retry.cause() == Cause.BATCH);
         if (remaining == 0) {
             proceed();
         } else if (entries.first().position() == skippedPosition) {
@@ -363,10 +363,14 @@ final class SinkWorker implements SinkQueueReader.Listener {
     }
 
     private void reportFailure(String reason) {
+        reportFailure(reason, false);
+    }
+
+    private void reportFailure(String reason, boolean mayQuote) {
         if (failingSinceMillis == NONE) {
             failingSinceMillis = loop.clusterMillis();
         }
-        monitor.writeFailed(id.index(), reason, loop.clusterMillis());
+        monitor.writeFailed(id.index(), reason, mayQuote, loop.clusterMillis());
     }
 
     /** Waits for between half and all of the doubled delay, so that the workers of a sink do not retry together. */

@@ -57,10 +57,11 @@ final class SourceMonitor {
         if (deadLetterLog.tryAcquire(TimeUnit.MILLISECONDS.toNanos(nowMillis))) {
             LOG.warn(
                     "source moved a record to its dead-letter queue; source={} {} total={}; fix the cause and replay the"
-                            + " dead letters",
+                            + " dead letters, whose errors this lists: covey sources {} --dead-letters",
                     name,
                     describe(step),
-                    deadLettered);
+                    deadLettered,
+                    name);
         }
     }
 
@@ -75,10 +76,10 @@ final class SourceMonitor {
         }
     }
 
+    /** Omits the error, which may quote the record. */
     private static String describe(Step step) {
         SourceRecord record = step.record();
-        return "topic=" + record.topic() + " partition=" + record.partition() + " offset=" + record.offset()
-                + " reason=" + Reasons.line(step.failure());
+        return "topic=" + record.topic() + " partition=" + record.partition() + " offset=" + record.offset();
     }
 
     synchronized void lost(String topic, int partition, long offsets) {

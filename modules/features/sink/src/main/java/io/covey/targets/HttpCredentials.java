@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.covey.config.HttpSinkKeys;
 import io.covey.config.Secret;
 import io.covey.config.TargetKeys;
+import io.covey.redaction.SecretMask;
 import java.util.Base64;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -110,8 +111,11 @@ final class HttpCredentials {
     /** Masks the credentials in a response, because some servers quote the request. */
     String maskIn(String response) {
         String value = text(authorization);
-        String token = value.substring(value.lastIndexOf(' ') + 1);
-        String masked = token.isEmpty() ? response : response.replace(token, "****");
-        return userName.isEmpty() ? masked : masked.replace(basic(), "****");
+        SecretMask secrets = new SecretMask();
+        secrets.add(value.substring(value.lastIndexOf(' ') + 1));
+        if (!userName.isEmpty()) {
+            secrets.addUserInfo(userName + ":" + text(password));
+        }
+        return secrets.maskIn(response);
     }
 }

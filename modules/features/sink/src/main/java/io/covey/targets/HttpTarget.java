@@ -42,7 +42,7 @@ final class HttpTarget implements SinkTarget {
                         ? WriteResult.DELIVERED
                         : new WriteResult.Retry(
                                 0,
-                                Reasons.line(settings.urlSecrets.maskIn(String.valueOf(failure.getMessage()))),
+                                Reasons.line(settings.secrets.maskIn(String.valueOf(failure.getMessage()))),
                                 WriteResult.Cause.UNREACHABLE));
     }
 

@@ -3,8 +3,9 @@ package io.covey.targets;
 import io.covey.config.HttpKeys;
 import io.covey.config.HttpSinkKeys;
 import io.covey.config.TargetKeys;
-import io.covey.config.UrlSecrets;
 import io.covey.outbound.HttpSettings;
+import io.covey.redaction.SecretMask;
+import io.covey.redaction.UrlSecrets;
 import io.covey.rules.Template;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -29,7 +30,7 @@ final class HttpTargetSettings implements TargetFactory {
     final String method;
     final BodyFormat format;
     final UrlTemplate url;
-    final UrlSecrets urlSecrets;
+    final SecretMask secrets;
     final HttpSettings endpoint;
     final Function<SinkRecord, byte[]> encoder;
     final boolean hasBodyTemplate;
@@ -49,7 +50,7 @@ final class HttpTargetSettings implements TargetFactory {
         method = section.get(HttpSinkKeys.METHOD).toUpperCase(Locale.ROOT);
         format = BodyFormat.valueOf(section.get(HttpSinkKeys.FORMAT).toUpperCase(Locale.ROOT));
         url = url(section, format);
-        urlSecrets = new UrlSecrets(section.get(TargetKeys.URL));
+        secrets = secrets(section);
         endpoint = endpoint(section, url);
         encoder = encoder(section, format);
         hasBodyTemplate = !section.get(TargetKeys.BODY).isEmpty();
@@ -63,6 +64,18 @@ final class HttpTargetSettings implements TargetFactory {
         int batchSize = section.get(TargetKeys.BATCH_SIZE);
         batchRecords = format.isBatched() ? batchSize : Math.min(batchSize, UNBATCHED_RECORDS_MAX);
         batchBytes = section.get(TargetKeys.BATCH_BYTES);
+    }
+
+    /** Collects what a server or a proxy may quote from a request, except the credentials, which can be reloaded. */
+    private static SecretMask secrets(SinkSection section) {
+        SecretMask secrets = new SecretMask();
+        new UrlSecrets(section.get(TargetKeys.URL)).addTo(secrets);
+        new UrlSecrets(section.get(HttpSinkKeys.PROXY)).addTo(secrets);
+        section.get(HttpSinkKeys.HEADERS)
+                .forEach(line ->
+                        secrets.addText(line.substring(line.indexOf(':') + 1).strip()));
+        secrets.addText(section.get(TargetKeys.BODY));
+        return secrets;
     }
 
     private static void allowOnlyHttpKeys(SinkSection section) {
@@ -125,12 +138,12 @@ final class HttpTargetSettings implements TargetFactory {
             String[] pair = line.split(":", 2);
             String name = pair[0].strip();
             if (pair.length < 2 || !isHeaderName(name) || !names.add(name.toLowerCase(Locale.ROOT))) {
-                throw section.notAllowed(HttpSinkKeys.HEADERS, name, "NAME: VALUE, with each name once");
+                throw section.notAllowed(HttpSinkKeys.HEADERS, line, "NAME: VALUE, with each name once");
             }
             if (RESERVED_HEADERS.matcher(name.toLowerCase(Locale.ROOT)).matches()) {
                 throw section.notAllowed(
                         HttpSinkKeys.HEADERS,
-                        name,
+                        line,
                         "a header that Covey does not set; see the keys authorization and content-type");
             }
             TextTemplate value = new TextTemplate(section.template(HttpSinkKeys.HEADERS, pair[1].strip()));

@@ -165,7 +165,7 @@ final class HttpWriter implements SinkWriter {
     }
 
     private String reason(String text) {
-        return Reasons.line(endpoint.origin() + ": " + settings.credentials.maskIn(settings.urlSecrets.maskIn(text)));
+        return Reasons.line(endpoint.origin() + ": " + settings.secrets.maskIn(settings.credentials.maskIn(text)));
     }
 
     /** Parses a Retry-After header (RFC 9110, section 10.2.3). Returns zero if it is absent or invalid. */

@@ -3,6 +3,7 @@ package io.covey.targets;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.covey.config.Configuration;
+import io.covey.redaction.SecretMask;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
@@ -35,6 +36,7 @@ public final class KafkaConnection {
 
     private final KafkaKeys keys;
     private final String clientId;
+    private final SecretMask secrets = new SecretMask();
     private final List<String> servers;
     private final int timeoutMillis;
     private final Map<String, String> passedThrough = new HashMap<>();
@@ -56,6 +58,13 @@ public final class KafkaConnection {
         security = new KafkaSecurity(section, keys);
         readFile(section, role);
         readProperties(section, role);
+        passedThrough.forEach((name, value) -> {
+            if (name.endsWith("jaas.config")) {
+                secrets.addText(value.replaceFirst("\\S+", "")); // the login module is no secret
+            } else {
+                secrets.addProperty(name, value);
+            }
+        });
     }
 
     /**
@@ -116,7 +125,9 @@ public final class KafkaConnection {
                         "not a {} property, ignored unless a plug-in reads it; file={} name={}",
                         role.name(),
                         file,
-                        name);
+                        name.matches("[a-z][\\w-]*(\\.[\\w-]+)+")
+                                ? name
+                                : SecretMask.MASK); // it may be a line of a secret
             }
             if (!name.equals(SERVERS)) { // providers include it in the files that they hand out
                 passedThrough.put(name, properties.getProperty(name));
@@ -139,15 +150,12 @@ public final class KafkaConnection {
             if (pair.length < 2 || key == null || role.reserved().contains(pair[0]) || pair[0].equals(SERVERS)) {
                 throw section.notAllowed(
                         keys.properties(),
-                        pair[0],
+                        line,
                         "NAME=VALUE with the name of a " + role.name() + " property, except " + role.reservedText()
                                 + " and" + " bootstrap.servers; put the properties of plug-ins into properties-file");
             }
             if (key.type() == ConfigDef.Type.PASSWORD) {
-                throw section.notAllowed(
-                        keys.properties(),
-                        pair[0],
-                        "no secrets, because this key is not masked; use password or properties-file");
+                throw section.notAllowed(keys.properties(), line, "no secrets; use password or properties-file");
             }
             passedThrough.put(pair[0], pair[1]);
         }
@@ -194,7 +202,7 @@ public final class KafkaConnection {
         if (text.indexOf("not present in metadata") >= 0) { // the client reports both problems with these words
             text.append(" Check that the servers are reachable and that the topic exists.");
         }
-        return Reasons.line(text.toString());
+        return Reasons.line(secrets.maskIn(text.toString()));
     }
 
     /** Creates a client that reads metadata. Unlike a producer, it does not create a missing topic. */

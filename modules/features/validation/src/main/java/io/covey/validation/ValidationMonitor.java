@@ -2,6 +2,7 @@ package io.covey.validation;
 
 import io.covey.observability.Meters;
 import io.covey.observability.Metric;
+import io.covey.redaction.RedactedException;
 import io.covey.rules.expression.RuleInput;
 import java.util.Map;
 import java.util.TreeMap;
@@ -82,15 +83,14 @@ final class ValidationMonitor {
         long next = nextLogNanos.get();
         if (now - next >= 0 && nextLogNanos.compareAndSet(next, now + LOG_INTERVAL_NANOS)) {
             LOG.warn(
-                    "validation {} a message; validation={} count={} clientId={} topic={} reason={} detail={}",
+                    "validation {} a message; validation={} count={} clientId={} topic={} reason={}; see the error with: covey validations",
                     validation.isEnforced() ? "rejected" : "would reject",
                     validation.name,
                     unlogged.getAndSet(0),
                     ValidationFailure.printable(input.clientId()),
                     ValidationFailure.printable(input.message().topic()),
                     failure.reason().label(),
-                    failure.getMessage(),
-                    failure.getCause());
+                    RedactedException.withoutMessages(failure.getCause()));
         }
     }
 }

@@ -1,5 +1,8 @@
 package io.covey.config;
 
+import static io.covey.redaction.SecretMask.MASK;
+
+import io.covey.redaction.SettingMask;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,7 +15,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
+import java.util.function.BinaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -47,9 +50,6 @@ public final class Configuration {
 
     /** The source of a value that a restore drill imposes. */
     public static final String DRILL = "the restore drill";
-
-    /** Finds URLs inside the values of keys that are not URL keys. */
-    private static final Pattern URL = Pattern.compile("\\b(?:jdbc:|[A-Za-z]\\w{0,20}://)\\S+");
 
     private static final Pattern LIST_SEPARATOR = Pattern.compile("(?<!\\\\),");
 
@@ -230,8 +230,8 @@ public final class Configuration {
      * @param expected a description of the allowed values
      */
     public ConfigurationException notAllowed(Key<?> key, String value, String expected) {
-        return new ConfigurationException(key + ": '" + withoutCredentials(key.name(), value) + "' (from " + source(key)
-                + ") is not allowed; expected " + expected);
+        return new ConfigurationException(key + ": '" + SettingMask.secrets(key.name(), value) + "' (from "
+                + source(key) + ") is not allowed; expected " + expected);
     }
 
     /** Creates the error for a key whose file cannot be used. */
@@ -243,7 +243,7 @@ public final class Configuration {
     /**
      * A key as the REST API shows it.
      *
-     * @param value the effective value, with secrets masked
+     * @param value the effective value, with secret keys and the credentials of URLs masked
      * @param source a file, an environment variable, {@code --set}, {@code default} or a runtime override
      * @param defaultValue the default, or the empty string if there is none
      * @param changeable whether the key accepts a runtime override
@@ -261,14 +261,14 @@ public final class Configuration {
             String unit,
             List<String> choices) {}
 
-    /** Returns all keys for display, with secrets masked. */
+    /** Returns all keys as the role {@code operate} sees them. Other roles need {@link SettingMask#secrets} too. */
     public List<Entry> entries() {
         List<Entry> entries = new ArrayList<>();
         values.forEach((key, value) -> {
             Setting setting = Settings.find(key);
             entries.add(new Entry(
                     key,
-                    shown(setting, key, value),
+                    shown(setting, key, value, SettingMask::credentials),
                     value.source(),
                     setting == null || setting.defaultValue() == null ? "" : setting.defaultValue(),
                     isChangeable(key),
@@ -321,15 +321,37 @@ public final class Configuration {
     }
 
     private static String shown(@Nullable Setting setting, String key, Value value) {
-        boolean masked = setting != null && setting.isSecret() && !value.text().isEmpty();
-        return masked ? "****" : withoutCredentials(key, value.text());
+        return shown(setting, key, value, SettingMask::secrets);
     }
 
-    /** Masks the credentials of URLs in a key's value. */
-    static String withoutCredentials(String key, String text) {
-        if (key.endsWith("url") || key.endsWith(".proxy")) {
-            return new UrlSecrets(text).masked();
-        }
-        return URL.matcher(text).replaceAll(url -> Matcher.quoteReplacement(new UrlSecrets(url.group()).masked()));
+    private static String shown(@Nullable Setting setting, String key, Value value, BinaryOperator<String> mask) {
+        boolean isSecret =
+                setting != null && setting.isSecret() && !value.text().isEmpty();
+        return isSecret ? MASK : mask.apply(key, value.text());
+    }
+
+    /**
+     * Returns the requested changes without those that only send back a masked value, so that the secret stays.
+     *
+     * @throws ConfigurationException if a changed value still contains a mask
+     */
+    public Map<String, String> withoutMaskedValues(Map<String, String> requested) {
+        Map<String, String> changes = new TreeMap<>();
+        requested.forEach((key, given) -> {
+            Setting setting = Settings.find(key);
+            Value now = values.get(key);
+            String text = TextFile.strip(given);
+            if (now != null && text.equals(now.text())) {
+                changes.put(key, given);
+            } else if (now == null
+                    || !(text.equals(shown(key)) || text.equals(shown(setting, key, now, SettingMask::credentials)))) {
+                if (setting != null && setting.isSecret() ? text.equals(MASK) : SettingMask.isMasked(key, text)) {
+                    throw new ConfigurationException(key + ": the value contains the mask " + MASK
+                            + "; send the whole value with its secrets, or omit the key to keep it");
+                }
+                changes.put(key, given);
+            }
+        });
+        return changes;
     }
 }

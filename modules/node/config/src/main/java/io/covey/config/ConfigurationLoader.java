@@ -1,6 +1,7 @@
 package io.covey.config;
 
 import io.covey.config.Configuration.Value;
+import io.covey.redaction.SettingMask;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -263,7 +264,7 @@ public final class ConfigurationLoader {
         Setting setting = key == null ? null : Settings.find(key);
         return setting != null && setting.isSecret()
                 ? "a secret value"
-                : "'" + Configuration.withoutCredentials(String.valueOf(key), value) + "'";
+                : "'" + SettingMask.misplaced(String.valueOf(key), value) + "'";
     }
 
     private void readAssignment(String assignment) {

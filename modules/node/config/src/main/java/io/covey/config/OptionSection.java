@@ -161,11 +161,9 @@ public final class OptionSection {
                     prefix + key + ": missing (" + anchor + " is from " + configuration.source(anchor) + "); expected "
                             + expected + (keys.isEmpty() ? "" : "; the keys that are set: " + String.join(", ", keys)));
         }
-        String shown = secrets.contains(key)
-                ? "a secret value"
-                : "'" + Configuration.withoutCredentials(key, configuration.text(prefix + key)) + "'";
         return new ConfigurationException(
-                prefix + given + ": " + shown + " (from " + source(given) + ") is not allowed; expected " + expected);
+                prefix + given + ": " + (secrets.contains(key) ? "a secret value" : "the value") + " (from "
+                        + source(given) + ") is not allowed; expected " + expected);
     }
 
     /** Rejects the first key that is set but has not been read, since it would have no effect. */

@@ -1,5 +1,6 @@
 package io.covey.config;
 
+import io.covey.redaction.SettingMask;
 import java.math.BigInteger;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -167,8 +168,7 @@ record Setting(
     String check(String concreteKey, String value, String source) {
         String normal = normal(unquoted(TextFile.strip(value)));
         if (normal == null) {
-            String shown =
-                    isSecret() ? "a secret value" : "'" + Configuration.withoutCredentials(concreteKey, value) + "'";
+            String shown = isSecret() ? "a secret value" : "'" + SettingMask.misplaced(concreteKey, value) + "'";
             throw new ConfigurationException(
                     concreteKey + ": " + shown + " (from " + source + ") is not allowed; expected " + allowedValues());
         }

@@ -488,7 +488,7 @@ class ConfigurationLoaderTest {
                         "auth.sql.url=jdbc:postgresql://host/a?user=covey&password=hidden&sslpassword=hidden&ssl=true"));
 
         assertThat(read.describe())
-                .contains("http://covey:****@host/", "?user=covey&password=****&sslpassword=****&ssl=true")
+                .contains("http://****@host/", "?user=covey&password=****&sslpassword=****&ssl=true")
                 .doesNotContain("hidden");
     }
 }

@@ -1,7 +1,7 @@
 package io.covey.outbound;
 
-import io.covey.config.UrlSecrets;
 import io.covey.dns.FailoverSocketFactory;
+import io.covey.redaction.UrlSecrets;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.sql.Connection;

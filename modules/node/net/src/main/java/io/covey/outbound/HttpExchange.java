@@ -1,8 +1,8 @@
 package io.covey.outbound;
 
-import io.covey.config.UrlSecrets;
 import io.covey.dns.ConnectRace;
 import io.covey.dns.HostAddresses;
+import io.covey.redaction.UrlSecrets;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;

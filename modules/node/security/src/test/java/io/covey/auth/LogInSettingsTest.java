@@ -89,11 +89,11 @@ class LogInSettingsTest {
             value = {
                 "auth.chain=http | 'http' needs auth.http.url",
                 "auth.chain=ldap | expected a list of certificate, signature, jwt, password-file, sql, http",
-                "auth.sql.url=postgres://db/mqtt | 'postgres://db/mqtt' (from --set) is not allowed; expected jdbc:postgresql://HOST:PORT/DATABASE,",
+                "auth.sql.url=postgres://db/mqtt | 'postgres://db/****' (from --set) is not allowed; expected jdbc:postgresql://HOST:PORT/DATABASE,",
                 "auth.sql.url=jdbc:postgresql://db:port/mqtt?password=x | 'jdbc:postgresql://db:port/mqtt?password=****' (from --set) is not allowed",
-                "auth.sql.url=jdbc:mariadb://ann:pw@db/mqtt | 'jdbc:mariadb://ann:****@db/mqtt' (from --set) is not allowed",
+                "auth.sql.url=jdbc:mariadb://ann:pw@db/mqtt | 'jdbc:mariadb://****@db/mqtt' (from --set) is not allowed",
                 "auth.sql.url=jdbc:oracle:thin:@db | expected jdbc:postgresql://HOST:PORT/DATABASE, jdbc:mariadb://HOST:PORT/DATABASE or",
-                "auth.http.url=example.org/auth | auth.http.url: 'example.org/auth' (from --set) is not allowed",
+                "auth.http.url=example.org/auth | auth.http.url: 'example.org/****' (from --set) is not allowed",
                 "auth.jwt.jwks-url=ftp://x | expected a URL that starts with http:// or https://",
                 "auth.jwt.claims=sub | auth.jwt.claims: 'sub' is not allowed; expected claim=value pairs"
             })

@@ -59,7 +59,8 @@ public final class ConfigurationApi {
     /** An element of {@link NodeSettings#settings}. */
     public record Setting(
             String key,
-            @Doc("the effective value; secrets are shown as ***") String value,
+            @Doc("the effective value; secrets are shown as ****, and sending such a value back changes nothing")
+                    String value,
             @Doc("default, a file and line, a variable, --set, or a change at run time") String source,
             @JsonProperty("default") String defaultValue,
             @Doc("whether PATCH can change the setting without a restart") boolean changeable,

@@ -144,8 +144,19 @@ class ArchitectureTest {
             usesOnly("storage", "protocol", "routing", "bucket"),
             usesOnly("grid", "protocol"),
             usesOnly("payload", "protocol"),
-            usesOnly("access", "protocol", "routing", "bucket", "connection", "config", "reload", "tls", "outbound"),
-            usesOnly("targets", "protocol", "rules", "config", "tls", "outbound")));
+            usesOnly(
+                    "access",
+                    "protocol",
+                    "routing",
+                    "bucket",
+                    "connection",
+                    "config",
+                    "reload",
+                    "redaction",
+                    "tls",
+                    "outbound"),
+            usesOnly("redaction"),
+            usesOnly("targets", "protocol", "rules", "config", "redaction", "tls", "outbound")));
 
     /** A dependency on a module makes all of its packages visible. These are meant for the listed users only. */
     @ArchTest

@@ -71,8 +71,11 @@ class CredentialRotationTest {
                         "plugins.x.directory",
                         "a"),
                 "the test");
-        return all.keys().stream().filter(key -> "****"
-                .equals(all.with(Map.of(key, "text"), "the test").shown(key)));
+        Map<String, String> texts = new HashMap<>();
+        all.keys().forEach(key -> texts.put(key, "text"));
+        return all.with(texts, "the test").entries().stream()
+                .filter(entry -> entry.value().equals("****"))
+                .map(Configuration.Entry::key);
     }
 
     static Stream<String> sentKeys() {

@@ -16,14 +16,22 @@ public final class CoveyCommand {
 
     /** Runs a command in this JVM with this standard input, asserts its exit status, and returns its output and errors. */
     public static String run(int status, String input, List<String> arguments) {
+        Result result = attempt(input, arguments);
+        assertThat(result.status).as(result.output).isEqualTo(status);
+        return result.output;
+    }
+
+    /** The exit status of a command, and its output and errors. */
+    public record Result(int status, String output) {}
+
+    /** Runs a command in this JVM with this standard input. The command may fail. */
+    public static Result attempt(String input, List<String> arguments) {
         try (ThreadConsole console = new ThreadConsole(input)) {
             int actual = Main.commandLine()
                     .setOut(console.writer())
                     .setErr(console.writer())
                     .execute(arguments.toArray(String[]::new));
-            String output = console.output();
-            assertThat(actual).as(output).isEqualTo(status);
-            return output;
+            return new Result(actual, console.output());
         }
     }
 

@@ -179,7 +179,8 @@ class BridgeSettingsTest {
         "mqtt://a/x, host:port"
     })
     void anAddressThatIsNoneIsToldWithWhatIsAllowed(String written, String told) {
-        assertMistake("address=" + written, "address: '" + written + "' (from --set) is not allowed; expected", told);
+        String shown = written.replace("/x", "/****");
+        assertMistake("address=" + written, "address: '" + shown + "' (from --set) is not allowed; expected", told);
     }
 
     @Test

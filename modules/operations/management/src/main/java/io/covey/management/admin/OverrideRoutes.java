@@ -20,6 +20,7 @@ import io.covey.api.binding.ApiJson;
 import io.covey.auth.AuthenticatorChain;
 import io.covey.config.AccessKeys;
 import io.covey.config.Configuration;
+import io.covey.config.ConfigurationException;
 import io.covey.config.Key;
 import io.covey.config.ManagementKeys;
 import io.covey.config.NodeKeys;
@@ -38,7 +39,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -102,7 +102,11 @@ public final class OverrideRoutes implements Routes {
             throw new ApiException(
                     "the body must be a JSON object of keys and values, such as {\"log.level\": \"debug\"}");
         }
-        change(reply, new TreeMap<>(patch.values()));
+        try {
+            change(reply, settings.effective().withoutMaskedValues(patch.values()));
+        } catch (ConfigurationException masked) {
+            throw new ApiException(String.valueOf(masked.getMessage()));
+        }
     }
 
     /** Overrides keys on all nodes. */

@@ -11,11 +11,13 @@ import io.covey.api.ConfigurationApi.SettingsChanged;
 import io.covey.api.Missing;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.management.access.AccessGuard;
 import io.covey.management.admin.ChangeResult.NodeOutcome;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
 import io.covey.management.http.Routes;
+import io.covey.redaction.SettingMask;
 import io.covey.rpc.ClusterRpc;
 import io.covey.rpc.ExpectedNodes;
 import io.covey.rpc.RpcMethod;
@@ -162,17 +164,42 @@ public final class SettingsRoutes implements Routes {
                 entry.choices());
     }
 
+    /** Masks on the node that knows the caller's role. That also covers the response of an older release. */
+    private static void send(Reply<NodeSettings> reply, NodeSettings found) {
+        reply.send(
+                AccessGuard.mayOperate(reply.context())
+                        ? found
+                        : new NodeSettings(
+                                found.node(),
+                                found.settings().stream()
+                                        .map(SettingsRoutes::masked)
+                                        .toList()));
+    }
+
+    private static Setting masked(Setting setting) {
+        return new Setting(
+                setting.key(),
+                SettingMask.secrets(setting.key(), setting.value()),
+                setting.source(),
+                setting.defaultValue(),
+                setting.changeable(),
+                setting.meaning(),
+                setting.overridden(),
+                setting.unit(),
+                setting.choices());
+    }
+
     private void show(NodeQuery query, Reply<NodeSettings> reply) {
         String wanted = query.node();
         if (wanted == null || wanted.equals(nodeName)) {
-            reply.send(describe());
+            send(reply, describe());
             return;
         }
         clusterRpc.ask(CONFIGURATION, RpcMethod.EMPTY, answers -> answers.all().stream()
                 .filter(answer -> wanted.equals(answer.node()))
                 .findFirst()
                 .ifPresentOrElse(
-                        reply::send,
+                        found -> send(reply, found),
                         () -> reply.error(
                                 NOT_FOUND, "no response from a node named '" + wanted + "'; see /api/v1/nodes")));
     }

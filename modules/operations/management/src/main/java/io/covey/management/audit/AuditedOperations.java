@@ -2,12 +2,15 @@ package io.covey.management.audit;
 
 import io.covey.api.ConfigurationApi.AuditEntry;
 import io.covey.api.ConfigurationApi.AuditedOperation;
+import io.covey.api.ConfigurationApi.ChangedValue;
 import io.covey.api.RestApi;
 import io.covey.api.binding.Endpoint;
+import io.covey.redaction.SettingMask;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -22,12 +25,13 @@ final class AuditedOperations {
             .map(Route::of)
             .toList();
 
+    private static final Pattern NAME_IN_QUERY = Pattern.compile("[?&]" + Endpoint.NAME_IN_QUERY + "=([^&]*)");
+
     private record Route(String id, Pattern request) {
         static Route of(Endpoint<?, ?> endpoint) {
-            String parameter = endpoint.allowsSlashes() ? "([^?]+)" : "([^/?]+)";
             return new Route(
                     endpoint.documentation().id(),
-                    Pattern.compile(endpoint.toString().replaceAll("\\{\\w+}", parameter) + "/?(?:\\?.*)?"));
+                    Pattern.compile(endpoint.method() + " " + endpoint.pathPattern() + "/?(?:\\?.*)?"));
         }
     }
 
@@ -43,16 +47,26 @@ final class AuditedOperations {
                 entry.status(),
                 entry.node(),
                 entry.id(),
-                entry.values(),
+                entry.values().stream().map(AuditedOperations::masked).toList(),
                 operationOf(entry.request()));
+    }
+
+    /** Releases before 0.6 have stored the paths, headers and bodies of sinks unmasked. */
+    private static ChangedValue masked(ChangedValue value) {
+        String before = value.oldValue() == null ? null : SettingMask.secrets(value.name(), value.oldValue());
+        String after = value.newValue() == null ? null : SettingMask.secrets(value.name(), value.newValue());
+        return Objects.equals(before, value.oldValue()) && Objects.equals(after, value.newValue())
+                ? value
+                : new ChangedValue(value.name(), before, after, null);
     }
 
     private static @Nullable AuditedOperation operationOf(String request) {
         for (Route route : ROUTES) {
             Matcher match = route.request().matcher(request);
             if (match.matches()) {
-                return new AuditedOperation(
-                        route.id(), match.groupCount() == 0 ? "" : decoded(match.group(match.groupCount())));
+                Matcher inQuery = NAME_IN_QUERY.matcher(request);
+                String name = match.groupCount() == 0 ? "" : match.group(match.groupCount());
+                return new AuditedOperation(route.id(), decoded(inQuery.find() ? inQuery.group(1) : name));
             }
         }
         return null;

@@ -10,6 +10,7 @@ import io.covey.management.http.ApiException;
 import io.covey.management.http.Reply;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -52,7 +53,8 @@ final class ConnectionTests {
             throw new ApiException("connection tests are disabled in a restore drill");
         }
         try {
-            return test.apply(request.values().isEmpty() ? settings.effective() : settings.preview(request.values()));
+            Map<String, String> values = settings.effective().withoutMaskedValues(request.values());
+            return test.apply(values.isEmpty() ? settings.effective() : settings.preview(values));
         } catch (ConfigurationException invalid) {
             throw new ApiException(String.valueOf(invalid.getMessage()));
         }

@@ -1,46 +1,65 @@
-package io.covey.config;
+package io.covey.redaction;
 
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The credentials inside a URL: the password or token before the {@code @}, every query value of an HTTP URL, and the
- * JDBC properties whose name suggests a secret. Malformed URLs are handled too, because error messages quote them.
+ * The parts of a URL that can hold a secret: the user info, the path and the query values of an HTTP URL, and the JDBC
+ * properties that are not known to be harmless. Malformed URLs are handled too, because error messages quote them.
  */
 public final class UrlSecrets {
-    private static final String MASK = "****";
-
-    /** Masking a shorter value inside free text would garble the text. */
-    private static final int LENGTH_MIN = 3;
-
     private static final Pattern FIRST_PARAMETER = Pattern.compile("[?;][\\w.-]+=");
     private static final Pattern HOSTS = Pattern.compile("(?:[\\w.-]*+|\\[[^]]*+])(?::\\d++)?(?:[/?#,]|$)");
     private static final Pattern QUERY_VALUE = Pattern.compile("[?&#](?:[\\w.-]++=)?+([^&]+)");
     private static final Pattern JDBC_SECRET =
             Pattern.compile("(?i)[?&;(][\\w.-]{0,40}(?:pass|pwd|secret|token|credential|key(?==))[\\w.-]*=([^&]+)");
 
+    private static final Pattern JDBC_PROPERTY = Pattern.compile("(?i)[?&;(](?!(?:user|host|port|type|ssl[-_]?mode"
+            + "|sslrootcert|currentSchema|targetServerType|ApplicationName|prepareThreshold|\\w*Timeout)="
+            + "|(?![\\w.-]*(?:pass|pwd))[\\w.-]+=(?:true|false)(?:&|$))[\\w.-]+=([^&]+)");
+    private static final Pattern PATH = Pattern.compile("(?:[^/?#]*?://)?+[^/?#]*+/([^?#]+)");
+
     private final String url;
     private final List<Range> secrets = new ArrayList<>();
 
+    private @Nullable Range path;
+
     private record Range(int start, int end) {}
 
-    /** Finds the secrets in a URL. */
+    /** Finds all parts of a URL that can hold a secret. */
     public UrlSecrets(String url) {
+        this(url, true);
+    }
+
+    private UrlSecrets(String url, boolean all) {
         this.url = url;
-        Matcher value = (url.startsWith("jdbc:") ? JDBC_SECRET : QUERY_VALUE).matcher(url);
-        value.region(findUserInfo(), url.length());
+        boolean isJdbc = url.startsWith("jdbc:");
+        int from = findUserInfo(all);
+        Matcher found = PATH.matcher(url).region(from, url.length());
+        if (all && !isJdbc && found.lookingAt()) {
+            path = new Range(found.start(1), found.end(1));
+            secrets.add(path);
+            from = found.end(1);
+        }
+        Matcher value = (isJdbc ? all ? JDBC_PROPERTY : JDBC_SECRET : QUERY_VALUE).matcher(url);
+        value.region(from, url.length());
         while (value.find()) {
             secrets.add(new Range(value.start(1), value.end(1)));
         }
     }
 
+    /** Finds only the password, the query values of an HTTP URL, and the JDBC properties named like a secret. */
+    static UrlSecrets credentialsOf(String url) {
+        return new UrlSecrets(url, false);
+    }
+
     /** Returns the index after the user info. An unescaped password may contain any of {@code @/?#}. */
-    private int findUserInfo() {
+    private int findUserInfo(boolean withUserName) {
         Matcher parameter = FIRST_PARAMETER.matcher(url);
         int at = url.lastIndexOf('@', parameter.find() ? parameter.start() : url.length());
         int slashes = url.indexOf("://");
@@ -50,7 +69,7 @@ public final class UrlSecrets {
         }
         int colon = url.indexOf(':', start);
         boolean hasPassword = colon >= 0 && colon + 1 < at;
-        secrets.add(new Range(hasPassword ? colon + 1 : start, at));
+        secrets.add(new Range(hasPassword && !withUserName ? colon + 1 : start, at));
         return at;
     }
 
@@ -59,7 +78,7 @@ public final class UrlSecrets {
         StringBuilder masked = new StringBuilder();
         int from = 0;
         for (Range secret : secrets) {
-            masked.append(url, from, secret.start).append(MASK);
+            masked.append(url, from, secret.start).append(SecretMask.MASK);
             from = secret.end;
         }
         return masked.append(url, from, url.length()).toString();
@@ -67,19 +86,25 @@ public final class UrlSecrets {
 
     /** Masks the URL's secrets in another text, such as a driver's error message. */
     public String maskIn(String text) {
-        List<String> values = new ArrayList<>();
+        SecretMask mask = new SecretMask();
+        addTo(mask);
+        return mask.maskIn(text.replace(url, masked()));
+    }
+
+    /** Adds the URL's secrets to a mask, in their encoded and their decoded form. */
+    public void addTo(SecretMask mask) {
         for (Range secret : secrets) {
             String value = url.substring(secret.start, secret.end);
-            values.add(value);
-            values.add(decoded(value));
+            for (String form : List.of(value, decoded(value))) {
+                if (secret.equals(path)) {
+                    mask.addText("/" + form);
+                } else if (url.startsWith("@", secret.end)) {
+                    mask.addUserInfo(form);
+                } else {
+                    mask.add(form);
+                }
+            }
         }
-        values.removeIf(value -> value.length() < LENGTH_MIN);
-        values.sort(Comparator.comparingInt(String::length).reversed());
-        String masked = text.replace(url, masked());
-        for (String value : values) {
-            masked = masked.replace(value, MASK);
-        }
-        return masked;
     }
 
     private static String decoded(String value) {

@@ -1,8 +1,9 @@
-package io.covey.config;
+package io.covey.redaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.covey.config.ConfigurationLoader;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -32,7 +33,32 @@ class UrlSecretsTest {
                 "jdbc:postgresql://ann:pw@db/a | jdbc:postgresql://ann:****@db/a"
             })
     void masksCredentials(String url, String masked) {
+        assertThat(UrlSecrets.credentialsOf(url).masked()).isEqualTo(masked);
+        assertThat(new UrlSecrets(masked).masked())
+                .as("a node masks the view of the role operate again for the other roles")
+                .isEqualTo(new UrlSecrets(url).masked());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "https://host:8443/ | https://host:8443/",
+                "https://host/users/@me?a=b | https://host/****?a=****",
+                "http://token:x@[::1]:80/a/${topic} | http://****@[::1]:80/****",
+                "host/a | host/****",
+                "jdbc:postgresql://db/a?user=ann&sslmode=require&ssl=true&options=x | jdbc:postgresql://db/a?user=ann&sslmode=require&ssl=true&options=****",
+                "jdbc:mariadb://db/a?password=true | jdbc:mariadb://db/a?password=****"
+            })
+    void masksEverythingThatCanBeASecret(String url, String masked) {
         assertThat(new UrlSecrets(url).masked()).isEqualTo(masked);
+    }
+
+    @Test
+    void masksThePathAndItsSegmentsButNoOrdinaryWords() {
+        assertThat(new UrlSecrets("http://connect/connect/T01x9z")
+                        .maskIn("cannot connect: /connect/T01x9z, key T01x9z"))
+                .isEqualTo("cannot connect: ****, key ****");
     }
 
     @Test
@@ -50,7 +76,7 @@ class UrlSecretsTest {
             })
     void aMisplacedUrlIsMaskedInTheError(String assignment) {
         assertThatThrownBy(() -> ConfigurationLoader.load(null, Map.of(), List.of(assignment)))
-                .hasMessageContaining("ann:****@host")
+                .hasMessageContaining("****@host")
                 .hasMessageNotContaining("hidden");
     }
 }
