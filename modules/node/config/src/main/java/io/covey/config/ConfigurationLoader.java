@@ -362,6 +362,11 @@ public final class ConfigurationLoader {
                 .findFirst()
                 .ifPresent(key ->
                         values.putIfAbsent("auth.allow-anonymous", new Value("false", DEFAULT + " with " + key)));
+        Value attribute = values.get(TenantKeys.ATTRIBUTE.name());
+        if (attribute != null && !attribute.text().isEmpty()) {
+            values.putIfAbsent(
+                    TenantKeys.REQUIRED.name(), new Value("true", DEFAULT + " with " + TenantKeys.ATTRIBUTE));
+        }
         Configuration.names("listeners", values.keySet()).forEach(this::fillListenerDefaults);
         for (Setting setting : Settings.ALL) {
             String section = setting.key().substring(0, setting.key().indexOf('.'));

@@ -21,7 +21,8 @@ public final class TenantKeys {
             .text("");
 
     public static final Key<Boolean> REQUIRED = KEYS.define("tenancy.required")
-            .describe("whether clients without a tenant are refused, except for tenancy.backends")
+            .describe("whether clients without a tenant are refused, except for tenancy.backends; true by default if"
+                    + " tenancy.attribute is set")
             .bool(false);
 
     public static final Key<List<String>> BACKENDS = KEYS.define("tenancy.backends")

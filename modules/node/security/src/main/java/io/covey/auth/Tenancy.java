@@ -203,7 +203,7 @@ public final class Tenancy {
         if (fallbackLog.tryAcquire(System.nanoTime())) {
             LOG.warn(
                     "a client has no tenant, and shares the global namespace; address={} listener={} tenancy.attribute={}"
-                            + " attributes={} total={}; correct the attribute, and set tenancy.required=true",
+                            + " attributes={} total={}; correct the attribute, and remove tenancy.required=false",
                     client.address(),
                     listener,
                     attribute,
@@ -221,8 +221,9 @@ public final class Tenancy {
             reportFallback(client, listener);
         }
         return required
-                ? Assignment.refused("tenancy.required is set, but the client has no tenant"
-                        + (attribute.isEmpty() ? "" : ": the attribute " + attribute + " is missing"))
+                ? Assignment.refused("the client has no tenant"
+                        + (attribute.isEmpty() ? "" : ", because the attribute " + attribute + " is missing")
+                        + "; give it a tenant, add its user to tenancy.backends, or set tenancy.required=false")
                 : Assignment.GLOBAL;
     }
 

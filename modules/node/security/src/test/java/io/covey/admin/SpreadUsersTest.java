@@ -65,8 +65,10 @@ class SpreadUsersTest implements RecordTransport, Administration.Node {
             Stream.generate(TestPartition::new).limit(5).toList();
     private final Administration writer = new Administration(this, () -> partitions.get(0).nowMillis, true, this);
     private final Administration reader = new Administration(this, () -> partitions.get(0).nowMillis, true, this);
-    private final Configuration configuration =
-            ConfigurationLoader.load(null, Map.of(), List.of("auth.allow-anonymous=false", "tenancy.attribute=tenant"));
+    private final Configuration configuration = ConfigurationLoader.load(
+            null,
+            Map.of(),
+            List.of("auth.allow-anonymous=false", "tenancy.attribute=tenant", "tenancy.required=false"));
     private final AuthenticatorChain chain = AuthSettings.of(configuration)
             .open(AccessRules.open(configuration, DenialListener.NONE), new VerifiedPasswordCache(), reader);
     private final AtomicInteger finds = new AtomicInteger();

@@ -78,6 +78,7 @@ class TenancyTest implements ClusterAccounts {
                 more,
                 "auth.jwt.key-file=" + key,
                 "tenancy.attribute=org",
+                "tenancy.required=false",
                 "listeners.acme.port=0",
                 "listeners.acme.tenant=acme",
                 "access.rules=allow %{tenant}/%u/%c");
@@ -185,11 +186,23 @@ class TenancyTest implements ClusterAccounts {
                 .hasMessageStartingWith(assignment.replaceFirst("=(.*)", ": '$1' (from --set)"));
     }
 
+    @Test
+    void anAttributeRequiresATenantByDefault() throws Exception {
+        chain.close();
+        Configuration configuration = load("auth.jwt.key-file=" + key, "tenancy.attribute=org");
+        chain = AuthSettings.of(configuration)
+                .open(AccessRules.open(configuration, DenialListener.NONE), new VerifiedPasswordCache(), this);
+
+        assertThat(withClaims("tcp", "{\"other\": \"acme\"}").why()).contains("tenancy.required=false");
+        assertThat(load("listeners.tcp.tenant=acme").text("tenancy.required")).isEqualTo("false");
+    }
+
     private void reopen(String attribute) {
         chain.close();
         Configuration configuration = load(
                 "auth.jwt.key-file=" + key,
                 "tenancy.attribute=" + attribute,
+                "tenancy.required=false",
                 "listeners.acme.port=0",
                 "listeners.acme.tenant=acme",
                 "listeners.acme.tenant-members-only=true");

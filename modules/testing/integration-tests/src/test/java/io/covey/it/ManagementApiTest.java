@@ -47,6 +47,7 @@ class ManagementApiTest {
                         "bridges.copy.address=127.0.0.1:" + remote.getLocalPort(),
                         "bridges.copy.topics=copy/bridged out 1",
                         "tenancy.attribute=tenant",
+                        "tenancy.required=false",
                         "tenants.copy.sessions=1",
                         "sinks.copy.type=republish",
                         "sinks.copy.topics=copy/in",

@@ -71,6 +71,7 @@ class PrometheusTest {
                 "sources.idle.enabled=false",
                 "groups.jobs.filter=jobs/#",
                 "tenancy.attribute=tenant",
+                "tenancy.required=false",
                 "tenants.acme.sessions=10");
         node = NodeProcess.start("prometheus", ports[0][0], ports[0][1], features);
         node.awaitReady();

@@ -95,8 +95,7 @@ final class UserImports {
         UserImportPlan plan = users.planImport(file, name -> scope.files().anyMatch(passwords -> passwords.has(name)));
         notes.warn(file.warnings());
         if (file.hasNamespaces() && !Tenancy.readsImports(requests.started.get(TenantKeys.ATTRIBUTE))) {
-            notes.warn(List.of("the namespaces of these users are not isolated; set tenancy.attribute=tns"
-                    + (requests.started.get(TenantKeys.REQUIRED) ? "" : " and tenancy.required=true")));
+            notes.warn(List.of("the namespaces of these users are not isolated; set tenancy.attribute=tns"));
         }
         notes.warn(scope.ofFirstPasswords(plan.firstPasswords()));
         plan.users(Outcome.DELETED).forEach(name -> notes.warn(scope.ofDeletion(name, List.of())));

@@ -53,7 +53,7 @@ class FeatureFailoverTest {
         cluster = ClusterProcesses.start(3, index -> {
             List<String> settings = new ArrayList<>(plugins.get(index));
             settings.addAll(BridgeFailover.settings(remotePorts[0]));
-            settings.add(TenantFailover.TENANCY);
+            settings.addAll(TenantFailover.TENANCY);
             return settings;
         });
     }
@@ -142,7 +142,8 @@ class FeatureFailoverTest {
         CoveyCommand.run(
                 0, "", List.of("restore", "--from=" + backup, "--data=" + data, "--node=restored", "--partitions=47"));
         int[] ports = LoopbackPorts.free(2);
-        List<String> settings = List.of(TenantFailover.TENANCY, "auth.allow-anonymous=true", "cluster.partitions=47");
+        List<String> settings = new ArrayList<>(TenantFailover.TENANCY);
+        settings.addAll(List.of("auth.allow-anonymous=true", "cluster.partitions=47"));
         NodeProcess restored = NodeProcess.start("restored", ports[0], ports[1], data, settings);
         site.onClose(restored::kill);
         restored.awaitReady();

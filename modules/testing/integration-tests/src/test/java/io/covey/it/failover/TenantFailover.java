@@ -2,12 +2,13 @@ package io.covey.it.failover;
 
 import io.covey.it.NodeProcess;
 import io.covey.it.tenant.GreedyTenant;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /** A tenant's quotas and data survive the kill of the node that has its clients, and a restore. */
 @NullMarked
 final class TenantFailover implements FailoverCheck {
-    static final String TENANCY = "tenancy.attribute=tenant";
+    static final List<String> TENANCY = List.of("tenancy.attribute=tenant", "tenancy.required=false");
 
     private final FailoverSite site;
     private final GreedyTenant tenant;

@@ -31,7 +31,8 @@ class DeclaredGroupsTest {
     void aGroupOfTheFileBelongsToItsTenantAndOutlivesItsLine() throws Exception {
         int[] ports = LoopbackPorts.free(2);
         Path data = NodeProcess.newData("groups-file");
-        List<String> tenants = List.of("tenancy.attribute=tenant", "auth.allow-anonymous=true");
+        List<String> tenants =
+                List.of("tenancy.attribute=tenant", "tenancy.required=false", "auth.allow-anonymous=true");
         List<String> declared = new ArrayList<>(tenants);
         declared.addAll(List.of(
                 "groups.Acme_jobs.filter=jobs/#", "groups.Acme_jobs.share=jobs", "groups.Acme_jobs.tenant=acme"));

@@ -34,8 +34,11 @@ final class ReceiptNode {
     private final List<Wire> wires = new ArrayList<>();
 
     ReceiptNode(List<String> more) throws Exception {
-        List<String> settings = new ArrayList<>(
-                List.of("mqtt.receipt-topics=cmd/#", "tenancy.attribute=org", "tenancy.backends=backend"));
+        List<String> settings = new ArrayList<>(List.of(
+                "mqtt.receipt-topics=cmd/#",
+                "tenancy.attribute=org",
+                "tenancy.required=false",
+                "tenancy.backends=backend"));
         settings.addAll(more);
         int[] ports = LoopbackPorts.free(2);
         process = NodeProcess.start("receipts", ports[0], ports[1], settings);

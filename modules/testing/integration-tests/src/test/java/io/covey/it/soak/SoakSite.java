@@ -108,7 +108,7 @@ final class SoakSite {
         settings.addAll(options.hasDefaultStallTimeout() ? List.of(SoakGroup.NAMES) : SoakGroup.SETTINGS);
         if (options.distribution == null) {
             settings.add(SoakGroup.SPREAD_EARLY);
-            settings.add("tenancy.attribute=tenant");
+            settings.addAll(List.of("tenancy.attribute=tenant", "tenancy.required=false"));
             settings.addAll(SoakJobs.SETTINGS);
             settings.add(SoakReceipts.SETTING);
             settings.addAll(targets.plugin.install());

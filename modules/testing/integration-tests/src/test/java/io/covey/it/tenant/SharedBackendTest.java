@@ -61,6 +61,7 @@ class SharedBackendTest {
         List<String> settings = new ArrayList<>(orders.settings("tenant=${key}", "topic=data/order"));
         settings.addAll(List.of(
                 "tenancy.attribute=org",
+                "tenancy.required=false",
                 "tenancy.backends=backend",
                 "groups.workers.filter=" + FILTER,
                 "sinks.table.type=sql",

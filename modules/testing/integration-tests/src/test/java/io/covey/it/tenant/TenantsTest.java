@@ -72,7 +72,6 @@ class TenantsTest {
                         "auth.jwt.key-file=" + Files.writeString(directory.resolve("key"), KEY),
                         "access.rules=deny publish closed/#; allow all; allow subscribe $SYS/#",
                         "tenancy.attribute=org",
-                        "tenancy.required=true",
                         "tenancy.backends=backend",
                         "tenants.Small_Co.subscriptions=1",
                         "tenants.evicting.queued-bytes=50KB",
