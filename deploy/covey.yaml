@@ -33,7 +33,6 @@ listeners:
 #management:
 #  host: 0.0.0.0
 #  users-file: /etc/covey/operators
-#  trust-local: false             # otherwise a reverse proxy on this machine bypasses authentication
 
 # Clustering (docs/guides/deploy/clustering.md). Use the same members and secret on all nodes, and each node's own host.
 #cluster:

@@ -108,7 +108,7 @@ clusterTls:
 
 management:
   # A Secret with a password file under the key `users`, for the dashboard and the REST API. Health and metrics need no
-  # credentials. If this, tokensSecret or oidc is set, config.management.trust-local defaults to false.
+  # credentials. Without users, `covey dashboard` in a pod prints a sign-in link.
   usersSecret: ""
   # The users with the operate role, who can make changes such as deleting sessions and draining nodes.
   operators: []
@@ -360,7 +360,7 @@ extraVolumeMounts: []
 envFrom: []
 # Init containers of the pods. Those without a securityContext get the one below.
 initContainers: []
-# Additional containers of the pods, likewise. Set config.management.trust-local to false if one is a proxy.
+# Additional containers of the pods, likewise.
 sidecars: []
 # Additional objects to deploy, as maps or strings. They are rendered as templates.
 extraDeploy: []

@@ -75,8 +75,8 @@ secure-websocket: {target: wss, name: https-websocket, scheme: wss, container: 8
 {{ $credentials := or $management.usersSecret $management.tokensSecret $management.oidc.issuer (get $given "management.oidc.issuer") }}
 {{ $config := dict "cluster" (dict "name" .State.name) }}
 {{ if .State.clustered }}{{ $_ := set $config.cluster "minimum-members" 2 }}{{ end }}
-{{/* A sidecar forwards other pods over loopback. But if only the backup has a token, port-forward must keep working. */}}
-{{ if or $credentials .State.tokensSecret }}{{ $_ := set $config "management" (dict "trust-local" (not $credentials)) }}{{ end }}
+{{/* Covey 0.5 and older would trust a sidecar, which forwards other pods over loopback. */}}
+{{ if $credentials }}{{ $_ := set $config "management" (dict "trust-local" false) }}{{ end }}
 {{ $_ := set .State "config" (mustMergeOverwrite $config (deepCopy .Values.config) (include "covey.ownedConfig" . | fromYaml)) }}
 {{ $_ := set .State "file" (printf "%s\n" (toYaml .State.config)) }}
 {{ $_ := set (set .State "givenKeys" $given) "hasCredentials" $credentials }}

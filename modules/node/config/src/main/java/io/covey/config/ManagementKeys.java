@@ -58,11 +58,10 @@ public final class ManagementKeys {
             .knownAs("api_key.bootstrap_file", "", "")
             .path("");
 
-    public static final Key<Boolean> TRUST_LOCAL = KEYS.define("management.trust-local")
-            .describe("whether requests from the node's own host need no credentials. Set it to false behind a"
-                    + " reverse proxy or sidecar; covey commands then use a token file in storage.directory;"
-                    + " always false with management.oidc.issuer")
-            .bool(true);
+    public static final Key<String> TRUST_LOCAL = KEYS.define("management.trust-local")
+            .describe("whether requests from the node's own host need no credentials; auto: only while the node has no"
+                    + " authentication and no ACL; covey commands use a token file in storage.directory")
+            .choice("auto", List.of("auto", "true", "false"));
 
     public static final Key<Boolean> ALLOW_OVERRIDES = KEYS.define("management.allow-overrides")
             .describe("whether the REST API may override settings; false keeps the files authoritative, except for"

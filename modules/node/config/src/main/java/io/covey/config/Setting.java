@@ -182,6 +182,9 @@ record Setting(
             case SWITCH -> SWITCHES.get(value.toLowerCase(Locale.ROOT));
             case CHOICE -> {
                 String choice = value.toLowerCase(Locale.ROOT).replace('_', '-');
+                if (allowed.contains("true")) { // a switch with a third value keeps its other spellings
+                    choice = SWITCHES.getOrDefault(choice, choice);
+                }
                 yield allowed.contains(choice) ? choice : null;
             }
             case HOST -> HOST.matcher(value).matches() ? value : ipv6(value);

@@ -146,6 +146,18 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
         return overrides.problem();
     }
 
+    /** Returns whether the node has read all records at least once since its start. */
+    public boolean hasLoaded() {
+        return loadsDone >= 0;
+    }
+
+    /** Returns whether the cluster stores a user or a role. Never blocks. */
+    public boolean hasUsersOrRoles() {
+        return !store.records(RecordKind.USER).isEmpty()
+                || !store.records(RecordKind.ROLE).isEmpty()
+                || userRecords.isSpreading();
+    }
+
     /** Returns why the node's users, bans or settings may differ from the cluster's, or the empty string. */
     public String problem() {
         return unavailable.isEmpty() ? overrides.problem() : unavailable;

@@ -43,7 +43,7 @@ public final class Overrides {
     }
 
     /** Returns why this node cannot apply the stored overrides, or the empty string. */
-    String problem() {
+    public String problem() {
         return problem;
     }
 

@@ -96,7 +96,7 @@ public final class ClusterApi {
             @Doc("whether the caller has signed in through the dashboard, and so can sign out") boolean signedIn,
             @Doc("the name of the responding node") String node,
             @Doc("the cluster name") String cluster,
-            @Doc("credentials are configured and management.trust-local is unset") boolean localTrustWarning) {}
+            @Doc("deprecated: always false") boolean localTrustWarning) {}
 
     /** The response of {@link #NODES}. */
     public record ClusterStatus(

@@ -30,7 +30,23 @@ public final class TokensApi {
             .error(404, "There is no such token")
             .build(TokenPath.class, ChangeStatus.class);
 
+    public static final Endpoint<Void, SignInLink> CREATE_LINK = Endpoint.post("/api/v1/sign-in-links")
+            .id("postSignInLinks")
+            .summary("Create a single-use link that signs a browser in to this node's dashboard with the caller's role")
+            .build(Void.class, SignInLink.class);
+
+    /** The request header by which a command on the node's host, instead of being denied, requests the token file's path. */
+    public static final String FIND_TOKEN_HEADER = "x-covey-find-token";
+
+    /** The response header with the URL-encoded path of the node's token file. */
+    public static final String TOKEN_FILE_HEADER = "x-covey-token-file";
+
     private TokensApi() {}
+
+    /** The response of {@link #CREATE_LINK}. */
+    public record SignInLink(
+            @Doc("the path and query to append to the URL of this node's management port") String path,
+            Instant expiresAt) {}
 
     /** The response of {@link #LIST}. */
     public record TokenList(List<Token> tokens) {}

@@ -11,6 +11,7 @@ import io.covey.cli.operator.AuditCommand;
 import io.covey.cli.operator.BanCommand;
 import io.covey.cli.operator.ClientCommands;
 import io.covey.cli.operator.ClusterCommands;
+import io.covey.cli.operator.DashboardCommand;
 import io.covey.cli.operator.DelayedPublishCommand;
 import io.covey.cli.operator.DrainCommand;
 import io.covey.cli.operator.GroupsCommand;
@@ -98,6 +99,7 @@ public final class Main {
             BanCommand.class,
             DelayedPublishCommand.class,
             TokensCommand.class,
+            DashboardCommand.class,
             GroupsCommand.class,
             TenantsCommand.class,
             ValidationsCommand.class,

@@ -155,6 +155,7 @@ public final class ManagementServer {
         LARGE_BODIES.forEach((path, bytesMax) -> router.post(path).handler(bodyHandler(bytesMax)));
         router.route().handler(bodyHandler(BODY_BYTES_MAX));
         audit.mount(router);
+        guard.mountSessions(router);
         SessionRoutes.mount(router, sessions, health);
         DrainRoutes.mount(router, drain);
         more.forEach(routes -> routes.mount(router));

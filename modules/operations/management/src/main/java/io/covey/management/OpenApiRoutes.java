@@ -53,6 +53,6 @@ public final class OpenApiRoutes implements Routes {
                 AccessGuard.isSignedIn(context),
                 nodeName,
                 clusterName,
-                AccessGuard.needsLocalTrustWarning(context));
+                false);
     }
 }

@@ -54,7 +54,7 @@ import org.junit.jupiter.api.Test;
 class ManagementServerTest {
     private static final String READY = "GET /health/ready HTTP/1.1\r\nHost: a\r\n\r\n";
     private static final ManagementAccess OPEN =
-            new ManagementAccess(new NamedOperators(), Set.of(), true, LocalTrust.DEFAULT, null, null);
+            new ManagementAccess(new NamedOperators(), Set.of(), true, LocalTrust.TRUSTED, null, null);
     private static final int REQUESTS = 100;
     private static final long PATIENCE_SECONDS = 30;
 

@@ -99,7 +99,7 @@ public final class TestPort {
                         List.of("127.0.0.1"),
                         0,
                         Integer.MAX_VALUE,
-                        new ManagementAccess(operators, Set.of(), true, LocalTrust.DEFAULT, null, null),
+                        new ManagementAccess(operators, Set.of(), true, LocalTrust.TRUSTED, null, null),
                         metrics,
                         node,
                         node,

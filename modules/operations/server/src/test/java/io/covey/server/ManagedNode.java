@@ -31,6 +31,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,6 +54,7 @@ final class ManagedNode implements Environment, AutoCloseable {
     private final List<Socket> clients = new ArrayList<>();
     private final List<String> common;
     private final List<String> all = new CopyOnWriteArrayList<>();
+    private final Path data;
     private final Reload reload;
     private final CoveyServer server;
     private volatile int port;
@@ -64,6 +66,7 @@ final class ManagedNode implements Environment, AutoCloseable {
     }
 
     ManagedNode(Path data, String... assignments) throws Exception {
+        this.data = data;
         common =
                 List.of("storage.directory=" + data, "management.port=0", "listeners.tcp.port=0", "node.event-loops=1");
         all.addAll(common);
@@ -106,6 +109,7 @@ final class ManagedNode implements Environment, AutoCloseable {
     Response send(String method, String uri, Object body) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + management.join() + uri))
                 .timeout(Duration.ofSeconds(TIMEOUT_SECONDS))
+                .header("authorization", "Bearer " + localToken())
                 .header("content-type", "application/json")
                 .method(method, HttpRequest.BodyPublishers.ofString(body.toString()))
                 .build();
@@ -115,6 +119,12 @@ final class ManagedNode implements Environment, AutoCloseable {
             return new Response(
                     response.statusCode(), streams ? "" : new String(in.readAllBytes(), StandardCharsets.UTF_8));
         }
+    }
+
+    private String localToken() throws IOException {
+        int managementPort = URI.create("http://" + management.join()).getPort();
+        return Files.readString(data.resolve("management-" + managementPort + ".token"))
+                .strip();
     }
 
     /** Sends a request below {@code /api/v1/} that must succeed. */

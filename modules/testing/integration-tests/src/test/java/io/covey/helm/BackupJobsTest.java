@@ -98,7 +98,7 @@ class BackupJobsTest {
 
         assertThat(Chart.render(BACKUP).get("Secret", Chart.NAME + "-backup"))
                 .isEqualTo(first.get("Secret", Chart.NAME + "-backup"));
-        assertThat(first.configuration()).contains("tokens-file: ", "trust-local: true");
+        assertThat(first.configuration()).contains("tokens-file: ").doesNotContain("trust-local");
     }
 
     @Test

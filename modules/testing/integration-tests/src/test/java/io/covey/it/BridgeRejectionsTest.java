@@ -102,7 +102,7 @@ class BridgeRejectionsTest {
             }
         }
         Waiting.until("the drops are shown", () -> node.get("/api/v1/bridges").contains("\"dropped\" : 7"));
-        try (DashboardBrowser browser = DashboardBrowser.open(node.managementPort(), "en-US")) {
+        try (DashboardBrowser browser = DashboardBrowser.open(node, "en-US")) {
             browser.go("overview");
             browser.awaitText("Bridge hub is not connected");
             browser.awaitText("Bridge hub has dropped messages");

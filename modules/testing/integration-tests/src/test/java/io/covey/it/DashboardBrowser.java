@@ -1,5 +1,6 @@
 package io.covey.it;
 
+import io.vertx.core.json.JsonObject;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -60,6 +61,20 @@ public final class DashboardBrowser implements AutoCloseable {
                 .usingAnyFreePort()
                 .build();
         return new DashboardBrowser(new ChromeDriver(service, options), "http://127.0.0.1:" + managementPort + "/");
+    }
+
+    /** Opens a browser that has followed a sign-in link of the node, but has not loaded a page yet. */
+    public static DashboardBrowser open(NodeProcess node, String language) throws IOException, InterruptedException {
+        String link = new JsonObject(node.post("/api/v1/sign-in-links")).getString("path");
+        String[] cookie = node.getWithoutCredentials(link)
+                .headers()
+                .firstValue("set-cookie")
+                .orElseThrow()
+                .split("[=;]", 3);
+        DashboardBrowser browser = open(node.managementPort(), language);
+        browser.driver.executeCdpCommand(
+                "Network.setCookie", Map.of("name", cookie[0], "value", cookie[1], "url", browser.root));
+        return browser;
     }
 
     private static File program(String name) {

@@ -81,7 +81,7 @@ class DashboardTest {
                         "validations.lamp.topics=home/lamp",
                         "validations.lamp.condition=payload = 'on'"));
         node.awaitReady();
-        browser = DashboardBrowser.open(node.managementPort(), "en-US");
+        browser = DashboardBrowser.open(node, "en-US");
     }
 
     @AfterAll

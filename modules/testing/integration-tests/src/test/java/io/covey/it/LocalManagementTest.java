@@ -51,11 +51,10 @@ class LocalManagementTest {
 
     @Test
     void commandsAuthenticateWithTheTokenFileAndOtherRequestsAreDenied() throws Exception {
-        assertThat(node.get("/api/v1/backup")).contains("management.trust-local is false");
+        assertThat(node.getWithoutCredentials("/api/v1/backup").body()).contains("management.trust-local is false");
         assertThat(node.isReady()).isTrue();
         assertThat(covey(0, "backup", "--to", directory.resolve("backup").toString()))
                 .contains("wrote");
-        assertThat(node.log()).doesNotContain("set management.trust-local=false");
     }
 
     @Test

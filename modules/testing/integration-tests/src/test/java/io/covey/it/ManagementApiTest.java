@@ -74,7 +74,8 @@ class ManagementApiTest {
             throws IOException, InterruptedException {
         URI uri = URI.create("http://127.0.0.1:" + cluster.node(node).managementPort() + "/api/v1" + path);
         HttpResponse<String> response = HTTP.send(
-                HttpRequest.newBuilder(uri)
+                cluster.node(node)
+                        .authorized(HttpRequest.newBuilder(uri))
                         .method(method, HttpRequest.BodyPublishers.ofString(body))
                         .build(),
                 HttpResponse.BodyHandlers.ofString());

@@ -9,6 +9,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,10 +31,12 @@ public final class NodeProcess {
     private final String name;
     private final int mqttPort;
     private final int managementPort;
+    private final Path data;
     private final Path log;
     private final Process process;
 
-    private NodeProcess(String name, int mqttPort, int managementPort, Path log, Process process) {
+    private NodeProcess(String name, int mqttPort, int managementPort, Path data, Path log, Process process) {
+        this.data = data;
         this.name = name;
         this.mqttPort = mqttPort;
         this.managementPort = managementPort;
@@ -158,7 +161,7 @@ public final class NodeProcess {
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
-        return new NodeProcess(name, mqttPort, managementPort, log, process);
+        return new NodeProcess(name, mqttPort, managementPort, data, log, process);
     }
 
     /** Returns a command prefix that restores SIGHUP if the tests run under nohup, which child processes inherit. */
@@ -356,9 +359,33 @@ public final class NodeProcess {
         return URI.create("http://127.0.0.1:" + managementPort + path);
     }
 
+    /** Returns the token that the node has written for commands on its host, or the empty string if there is none. */
+    public String token() {
+        try {
+            return Files.readString(data.resolve("management-" + managementPort + ".token"))
+                    .strip();
+        } catch (NoSuchFileException startingOrEarlierRelease) {
+            return "";
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    /** Adds the token of the node's token file to a request, as a script on its host would. */
+    public HttpRequest.Builder authorized(HttpRequest.Builder request) {
+        String token = token();
+        return token.isEmpty() ? request : request.setHeader("Authorization", "Bearer " + token);
+    }
+
+    /** Sends a GET request as another account of the host, which cannot read the token file. */
+    public HttpResponse<String> getWithoutCredentials(String path) throws IOException, InterruptedException {
+        return HTTP.send(
+                HttpRequest.newBuilder(uri(path)).timeout(ANSWER_LIMIT).build(), HttpResponse.BodyHandlers.ofString());
+    }
+
     private String ask(HttpRequest.Builder request) {
         try {
-            return HTTP.send(request.timeout(ANSWER_LIMIT).build(), HttpResponse.BodyHandlers.ofString())
+            return HTTP.send(authorized(request).timeout(ANSWER_LIMIT).build(), HttpResponse.BodyHandlers.ofString())
                     .body();
         } catch (IOException failure) {
             String state = process.isAlive() ? "running" : "exited with status " + process.exitValue();

@@ -167,7 +167,6 @@ class SecretsStaySecretTest {
         checkAndMistakes(variables, assignments);
         node.terminate();
 
-        assertThat(node.log()).contains("set management.trust-local=false");
         said.add(node.log());
         for (String secret : SECRETS) {
             assertThat(said).as(secret).noneMatch(text -> text.contains(secret));

@@ -45,8 +45,8 @@ class TraceTest {
             throws IOException, InterruptedException {
         String query = "?format=lines&seconds=" + SECONDS + "&" + filter + "="
                 + URLEncoder.encode(value, StandardCharsets.UTF_8);
-        HttpRequest request = HttpRequest.newBuilder(
-                        URI.create("http://127.0.0.1:" + node.managementPort() + "/api/v1/trace" + query))
+        HttpRequest request = node.authorized(HttpRequest.newBuilder(
+                        URI.create("http://127.0.0.1:" + node.managementPort() + "/api/v1/trace" + query)))
                 .build();
         HttpResponse<Stream<String>> lines =
                 HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofLines());

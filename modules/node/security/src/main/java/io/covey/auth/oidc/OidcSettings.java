@@ -60,7 +60,7 @@ public final class OidcSettings {
                     OidcKeys.OPERATE,
                     "at least one value of the role claim here, or in management.oidc.read or monitor");
         }
-        if (configuration.get(ManagementKeys.TRUST_LOCAL) && isSet(configuration, ManagementKeys.TRUST_LOCAL)) {
+        if (configuration.get(ManagementKeys.TRUST_LOCAL).equals("true")) {
             throw configuration.notAllowed(
                     ManagementKeys.TRUST_LOCAL,
                     "true",

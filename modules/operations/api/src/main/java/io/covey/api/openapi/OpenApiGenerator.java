@@ -19,7 +19,7 @@ import java.util.TreeMap;
 public final class OpenApiGenerator {
     private static final String DESCRIPTION = "The REST API of Covey. Any node responds for the whole cluster."
             + " Authenticate with a user name and password (Basic) or a token (Bearer). Requests from the node's own"
-            + " host need no credentials unless management.trust-local is false. The read role allows only GET"
+            + " host need no credentials while the node has no authentication and no ACL. The read role allows only GET"
             + " requests, which can return message payloads; a backup needs the operate role. The monitor role"
             + " gets the same responses without payloads, and the publish role can only publish. The token may be one of"
             + " the OpenID Connect provider in management.oidc.issuer.";

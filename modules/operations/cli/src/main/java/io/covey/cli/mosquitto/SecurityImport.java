@@ -178,7 +178,6 @@ final class SecurityImport {
         result.set("management.trust-local", false);
         result.warnings.add(
                 "Mosquitto restricts its clients, so the management port needs credentials: run covey commands"
-                        + " as the node's user, in its working directory; for the dashboard, set management.users-file and"
-                        + " management.operators");
+                        + " as the node's user or root, and sign in to the dashboard with `covey dashboard`");
     }
 }

@@ -2,6 +2,7 @@ package io.covey.cli.rest;
 
 import static io.covey.cli.terminal.Terminal.printable;
 
+import io.covey.api.TokensApi;
 import io.covey.config.ConfigurationException;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
@@ -34,17 +35,16 @@ public final class Download extends InputStream {
 
     /** Sends a GET request without credentials, and waits for status 200. */
     public static Download open(String url, Duration idleTimeout) {
-        return open(url, null, null, idleTimeout);
+        return open(url, RequestCredentials.fixed(null), null, idleTimeout);
     }
 
     /**
      * Sends a GET request and waits for status 200.
      *
-     * @param authorization the Authorization header, or null for none
      * @param trust the TLS context for an https URL, or null for the JVM's default
      * @param idleTimeout the read timeout
      */
-    static Download open(String url, @Nullable String authorization, @Nullable SSLContext trust, Duration idleTimeout) {
+    static Download open(String url, RequestCredentials credentials, @Nullable SSLContext trust, Duration idleTimeout) {
         try {
             HttpURLConnection connection =
                     (HttpURLConnection) URI.create(url).toURL().openConnection();
@@ -52,22 +52,27 @@ public final class Download extends InputStream {
             connection.setReadTimeout((int) idleTimeout.toMillis());
             connection.setInstanceFollowRedirects(false); // a redirect must not receive the credentials
             connection.setRequestProperty("Accept", "*/*");
-            if (authorization != null) {
-                connection.setRequestProperty("Authorization", authorization);
-            }
+            credentials.addTo(connection::setRequestProperty);
             if (trust != null && connection instanceof HttpsURLConnection secure) {
                 secure.setSSLSocketFactory(trust.getSocketFactory());
             }
-            return start(connection);
+            Download download = start(connection, credentials);
+            return download == null ? open(url, credentials, trust, idleTimeout) : download;
         } catch (IOException | IllegalArgumentException failure) {
             throw new ConfigurationException("cannot connect to " + url + ": " + failure.getMessage());
         }
     }
 
-    private static Download start(HttpURLConnection connection) throws IOException {
+    /** Returns null if the request must be sent again with the token that the node has named. */
+    private static @Nullable Download start(HttpURLConnection connection, RequestCredentials credentials)
+            throws IOException {
         connection.connect();
         try {
             int status = connection.getResponseCode();
+            if (credentials.follow(connection.getHeaderField(TokensApi.TOKEN_FILE_HEADER))) {
+                connection.disconnect();
+                return null;
+            }
             if (status != HttpURLConnection.HTTP_OK) {
                 String response = status < 0 ? "something other than HTTP" : "status " + status + error(connection);
                 connection.disconnect();

@@ -10,7 +10,6 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
@@ -74,39 +73,46 @@ public final class ManagementAddress {
 
     /** Creates a REST client for the selected node, with a timeout for each response. */
     public ManagementClient client(Duration timeout) {
-        return new ManagementClient(base(), authorization(), trust(), command, timeout);
+        return new ManagementClient(base(), credentials(), trust(), command, timeout);
     }
 
     /** Starts a GET request for a large response from the selected node. */
     public Download download(String path, Duration idleTimeout) {
-        return Download.open(base() + path, authorization(), trust(), idleTimeout);
+        return Download.open(base() + path, credentials(), trust(), idleTimeout);
     }
 
-    /** Returns the Authorization header: the given credentials, else the token of a local node, else null. */
-    @Nullable
-    String authorization() {
+    /** Returns the given credentials, else those for a node on this host, else none. */
+    RequestCredentials credentials() {
         String explicit = ManagementCredentials.header(credentials, System.getenv());
-        Path token = explicit == null ? localToken() : null;
-        return token == null ? explicit : ManagementCredentials.header(token, Map.of());
+        if (explicit != null) {
+            return RequestCredentials.fixed(explicit);
+        }
+        if (given == null) {
+            Configuration own = options.load();
+            int port = own.get(ManagementKeys.PORT);
+            return RequestCredentials.ofLocalNode(port, ManagementEndpoint.tokenFile(own, port));
+        }
+        Configuration configuration = configurationIfUsable();
+        URI target = URI.create(checked(given));
+        String host = String.valueOf(target.getHost());
+        if (!LOOPBACK.contains(host)
+                && (configuration == null || !host.equals(ManagementEndpoint.host(configuration)))) {
+            return RequestCredentials.fixed(null);
+        }
+        int port = target.getPort();
+        return RequestCredentials.ofLocalNode(
+                port, configuration == null ? null : ManagementEndpoint.tokenFile(configuration, port));
     }
 
-    private @Nullable Path localToken() {
-        Configuration configuration;
+    private @Nullable Configuration configurationIfUsable() {
         try {
-            configuration = options.load();
+            return options.load();
         } catch (ConfigurationException unusable) {
             if (options.isExplicit()) {
                 throw unusable;
             }
             return null; // --management needs no configuration, and this user may be unable to read the node's file
         }
-        if (given == null) {
-            return ManagementEndpoint.tokenFile(configuration, configuration.get(ManagementKeys.PORT));
-        }
-        URI target = URI.create(checked(given));
-        String host = String.valueOf(target.getHost());
-        boolean local = LOOPBACK.contains(host) || host.equals(ManagementEndpoint.host(configuration));
-        return local ? ManagementEndpoint.tokenFile(configuration, target.getPort()) : null;
     }
 
     /** Returns the TLS context for an https URL, or null for the JVM's default. */

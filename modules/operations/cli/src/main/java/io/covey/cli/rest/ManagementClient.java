@@ -1,6 +1,7 @@
 package io.covey.cli.rest;
 
 import io.covey.api.ErrorResponse;
+import io.covey.api.TokensApi;
 import io.covey.api.binding.ApiJson;
 import io.covey.api.binding.Endpoint;
 import io.covey.config.ConfigurationException;
@@ -35,30 +36,30 @@ public final class ManagementClient {
     private static final Duration LATE = Duration.ofSeconds(2);
 
     private static final int ACCEPTED = 202;
+    private static final int UNAUTHORIZED = 401;
     private static final int PRECONDITION_FAILED = 412;
 
     private final String address;
-    private final @Nullable String authorization;
+    private final RequestCredentials credentials;
     private final HttpClient client;
     private final RequestErrors errors;
     private final Duration timeout;
 
     /**
      * @param address the URL of the management port, without a trailing slash
-     * @param authorization the Authorization header, or null for none
      * @param trust the TLS context for an https URL, or null for the JVM's default
      * @param command the running command, whose options an error may name
      */
     ManagementClient(
             String address,
-            @Nullable String authorization,
+            RequestCredentials credentials,
             @Nullable SSLContext trust,
             @Nullable CommandSpec command,
             Duration timeout) {
         this.timeout = timeout;
         this.errors = new RequestErrors(address, command);
         this.address = address;
-        this.authorization = authorization;
+        this.credentials = credentials;
         HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(TIMEOUT);
         this.client = (trust == null ? builder : builder.sslContext(trust)).build();
     }
@@ -107,6 +108,9 @@ public final class ManagementClient {
                     .timeout(timeout)
                     .build();
             HttpResponse<String> response = await(request);
+            if (namesTokenFile(response)) {
+                return exchange(endpoint, path, body, version);
+            }
             if (response.statusCode() == PRECONDITION_FAILED && !version.isEmpty()) {
                 return Optional.empty();
             }
@@ -137,14 +141,26 @@ public final class ManagementClient {
 
     private HttpRequest.Builder request(String path) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(address + path));
-        return authorization == null ? request : request.header("Authorization", authorization);
+        credentials.addTo(request::header);
+        return request;
+    }
+
+    private boolean namesTokenFile(HttpResponse<?> response) {
+        return credentials.follow(
+                response.headers().firstValue(TokensApi.TOKEN_FILE_HEADER).orElse(null));
+    }
+
+    /** Returns the URL of the management port, without a trailing slash. */
+    public String address() {
+        return address;
     }
 
     private JsonObject read(int status, String path, String text) {
         JsonObject body = new JsonObject(text);
         if (status > ACCEPTED) {
             String error = ApiJson.read(body, ErrorResponse.class).error();
-            throw errors.rejected(status, path, error.isEmpty() ? "status " + status : error);
+            String cause = error.isEmpty() ? "status " + status : error;
+            throw errors.rejected(status, path, status == UNAUTHORIZED ? credentials.explain(cause) : cause);
         }
         return body;
     }
@@ -161,6 +177,10 @@ public final class ManagementClient {
             HttpResponse<Stream<String>> response =
                     client.send(request(path).build(), HttpResponse.BodyHandlers.ofLines());
             try (Stream<String> lines = response.body()) {
+                if (namesTokenFile(response)) {
+                    streamEvents(endpoint, query, each);
+                    return;
+                }
                 if (response.statusCode() > ACCEPTED) {
                     read(response.statusCode(), path, lines.collect(Collectors.joining("\n")));
                 }

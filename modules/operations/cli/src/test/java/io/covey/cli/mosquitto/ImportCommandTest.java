@@ -97,7 +97,7 @@ class ImportCommandTest {
                 auth.allow-anonymous=true
                 storage.durability=os
                 storage.directory=./data
-                management.trust-local=true
+                management.trust-local=auto
                 log.file=
                 log.connections=true
                 mqtt.copy-per-subscription-clients=*

@@ -18,40 +18,29 @@ import org.jspecify.annotations.Nullable;
  * JSON instead.
  */
 enum AccessDeniedPage {
-    /** The request is remote, and no users or tokens are configured. */
-    CLOSED(
-            "This dashboard accepts only local connections",
-            "Use an SSH tunnel: <pre>ssh -L 8080:localhost:8080 THE-NODE</pre> and open <code>http://localhost:8080</code>. Or create a user on the node: <pre>covey passwd operators anna\n"
-                    + "covey start --set management.users-file=operators --set management.operators=anna --set management.trust-local=false</pre>",
-            "此控制台只对节点本机开放",
-            "要从这里打开，可以使用 SSH 隧道：<pre>ssh -L 8080:localhost:8080 节点地址</pre>然后访问 <code>http://localhost:8080</code>。"
-                    + "也可以添加用户。在节点上执行：<pre>covey passwd operators anna\n"
-                    + "covey start --set management.users-file=operators --set management.operators=anna --set management.trust-local=false</pre>"),
-    /** Local requests need credentials, but no users or tokens are configured. */
-    NO_USERS(
-            "This dashboard has no users yet",
-            "<code>management.trust-local</code> is false, so every request needs credentials. Create a user on the node:"
-                    + " <pre>covey passwd operators anna</pre> Then set <code>management.users-file=operators</code> and"
-                    + " <code>management.operators=anna</code>, and restart the node.",
-            "此控制台还没有用户",
-            "<code>management.trust-local</code> 为 false，所有请求都需要凭据。请在节点上创建用户：<pre>covey passwd operators anna</pre>"
-                    + "然后设置 <code>management.users-file=operators</code> 和 <code>management.operators=anna</code>，并重启节点。"),
     /** The credentials are missing or wrong. */
     CREDENTIALS(
             "Authentication required",
-            "This dashboard needs a user name and a password. Reload the page to enter them. On the node,"
-                    + " <code>covey passwd FILE USER</code> sets a password; <code>management.users-file</code> names the file.",
+            "On the node, as its user or root, run <pre>covey dashboard</pre> and open the link that it prints. Users of"
+                    + " <code>management.users-file</code> can <a href=\"{root}\">enter a password</a>.{form}",
             "请登录",
-            "此控制台需要用户名和密码。请刷新页面重新输入。在节点上可以用 <code>covey passwd 文件 用户名</code> 设置密码，"
-                    + "文件由 <code>management.users-file</code> 指定。"),
+            "请在节点上以节点的用户或 root 身份执行 <pre>covey dashboard</pre>然后打开它输出的链接。"
+                    + "<code>management.users-file</code> 中的用户可以<a href=\"{root}\">输入密码</a>。{form}"),
+    /** The node does not know yet whether it needs credentials. */
+    STARTING(
+            "The node is starting",
+            "Reload the page when the node has joined its cluster and loaded its data. To see what it is waiting for, run"
+                    + " <code>covey health</code> or <code>covey dashboard</code> on the node.",
+            "节点正在启动",
+            "请在节点加入集群并加载数据后刷新页面。要查看它在等待什么，请在节点上执行 <code>covey health</code> 或" + " <code>covey dashboard</code>。"),
     /** Single sign-on has failed. The page adds the cause. */
     SIGN_IN_FAILED(
             "Signing in has failed",
             "<a href=\"{root}auth/login\">Sign in again</a>, or <a href=\"{root}?login=password\">use a password</a>"
-                    + " of <code>management.users-file</code>. To use another account, sign out at the identity provider first.",
+                    + " of <code>management.users-file</code>. To use another account, sign out at the identity provider first.{form}",
             "登录失败",
             "请<a href=\"{root}auth/login\">重新登录</a>，或使用 <code>management.users-file</code> 中的"
-                    + "<a href=\"{root}?login=password\">密码登录</a>。如需更换账号，请先在身份提供方退出登录。"),
+                    + "<a href=\"{root}?login=password\">密码登录</a>。如需更换账号，请先在身份提供方退出登录。{form}"),
 
     /** The session has ended, but not that at the identity provider. */
     SIGNED_OUT(
@@ -64,9 +53,9 @@ enum AccessDeniedPage {
     TOKEN(
             "Authentication required",
             "This dashboard needs a token of the identity provider. Open it through your authenticating proxy, or set"
-                    + " <code>management.oidc.client-id</code> to sign in here.",
+                    + " <code>management.oidc.client-id</code> to sign in here.{form}",
             "请登录",
-            "此控制台需要身份提供方的令牌。请通过认证代理打开，或设置 <code>management.oidc.client-id</code> 以便在此登录。"),
+            "此控制台需要身份提供方的令牌。请通过认证代理打开，或设置 <code>management.oidc.client-id</code> 以便在此登录。{form}"),
 
     /** Authentication is rate-limited or overloaded. */
     LATER(
@@ -90,9 +79,24 @@ enum AccessDeniedPage {
 
     private static final String STYLE =
             "body{font:16px/1.6 system-ui,sans-serif;max-width:36rem;margin:15vh auto;padding:0 1.5rem}"
-                    + "h1{font-size:1.5rem;line-height:1.3}pre{overflow:auto;padding:.8rem;border:1px solid #8886;border-radius:8px;white-space:pre-wrap}";
-    private static final String POLICY = "default-src 'none'; style-src 'sha256-" + hash(STYLE)
-            + "'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+                    + "h1{font-size:1.5rem;line-height:1.3}pre{overflow:auto;padding:.8rem;border:1px solid #8886;border-radius:8px;white-space:pre-wrap}"
+                    + "input,button{font:inherit;padding:.3rem .6rem}";
+
+    /** Sends the token in a header, so that it passes the usual check and appears in no URL. */
+    private static final String SCRIPT = "const form=document.forms[0];form.onsubmit=async(event)=>{"
+            + "event.preventDefault();try{const response=await fetch(form.dataset.root+'auth/token',{method:'POST',"
+            + "headers:{'x-covey-dashboard':'1',authorization:'Bearer '+form.token.value.trim()}});"
+            + "if(response.ok){const hash=location.hash;history.replaceState(null,'',form.dataset.root+hash);location.reload()}"
+            + "else{form.failure.value=(await response.json()).error}"
+            + "}catch(failure){form.failure.value=failure.message}}";
+
+    private static final String FORM = "</p><form data-root=\"{root}\"><label>%s <input id=\"token\" type=\"password\""
+            + " autocomplete=\"off\" required></label> <button>%s</button><p><output id=\"failure\"></output></p></form>"
+            + "<script>" + SCRIPT + "</script><p>";
+
+    private static final String POLICY =
+            "default-src 'none'; style-src 'sha256-" + hash(STYLE) + "'; script-src 'sha256-" + hash(SCRIPT)
+                    + "'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
     private final String title;
     private final String advice;
@@ -120,6 +124,7 @@ enum AccessDeniedPage {
         String root = "/".equals(context.request().path()) ? "./" : "../";
         boolean chinese = prefersChinese(context.request().getHeader(HttpHeaders.ACCEPT_LANGUAGE));
         String heading = chinese ? chineseTitle : title;
+        String form = chinese ? FORM.formatted("API 令牌", "登录") : FORM.formatted("API token", "Sign in");
         DashboardRoutes.secure(context.response(), POLICY)
                 .setStatusCode(status)
                 .putHeader(HttpHeaders.CONTENT_TYPE, "text/html; charset=utf-8")
@@ -127,7 +132,9 @@ enum AccessDeniedPage {
                         + "\"><head><meta charset=\"utf-8\"><meta name=\"viewport\" content=\"width=device-width\">"
                         + "<meta name=\"color-scheme\" content=\"light dark\"><title>Covey</title><style>" + STYLE
                         + "</style></head><body><h1>" + heading + "</h1><p>"
-                        + (chinese ? chineseAdvice : advice).replace("{root}", root)
+                        + (chinese ? chineseAdvice : advice)
+                                .replace("{form}", form)
+                                .replace("{root}", root)
                         + "</p>" + (cause.isEmpty() ? "" : "<pre>" + StringEscapeUtils.escapeHtml4(cause) + "</pre>")
                         + "</body></html>\n");
     }
@@ -140,9 +147,9 @@ enum AccessDeniedPage {
         return chinese >= 0 && (english < 0 || chinese < english);
     }
 
-    private static String hash(String style) {
+    private static String hash(String source) {
         try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(style.getBytes(StandardCharsets.UTF_8));
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(source.getBytes(StandardCharsets.UTF_8));
             return Base64.getEncoder().encodeToString(digest);
         } catch (NoSuchAlgorithmException impossible) {
             throw new IllegalStateException(impossible); // every JVM supports SHA-256

@@ -1,49 +1,49 @@
 package io.covey.management.access;
 
+import static io.covey.management.access.Denials.FORBIDDEN;
+import static io.covey.management.access.Denials.UNAUTHORIZED;
+import static io.covey.management.access.Denials.UNAVAILABLE;
+
 import io.covey.api.ClusterApi;
 import io.covey.api.MessagesApi;
+import io.covey.api.TokensApi;
 import io.covey.auth.grant.Grant;
 import io.covey.auth.grant.ManagementRole;
 import io.covey.auth.oidc.OidcException;
 import io.covey.auth.oidc.OidcUser;
+import io.covey.management.access.Denials.Reason;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Responses;
 import io.covey.observability.BrokerMetrics;
-import io.covey.observability.Metric;
-import io.covey.observability.RefusalLog;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
-import java.util.Locale;
+import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Authenticates and authorizes requests to the management port. Requests from the node's own host need no credentials
- * unless {@code management.trust-local} is false. Cross-site requests are always denied. Only the management loop uses this.
+ * while the node has no authentication and no ACL. Cross-site requests are always denied. Only the management loop uses
+ * this.
  */
 public final class AccessGuard {
     /** The delay before responding to an invalid token, which slows down guessing. */
     static final long WRONG_TOKEN_MILLIS = 1_000;
 
-    private static final Logger LOG = LoggerFactory.getLogger("io.covey.management.AccessGuard");
-    private static final int UNAUTHORIZED = 401;
-    private static final int FORBIDDEN = 403;
+    private static final int OK = 200;
     private static final int TOO_MANY = 429;
-    private static final int UNAVAILABLE = 503;
 
     private static final String USER = "covey.user";
-    private static final String LOCAL_TRUST_WARNING = "covey.local-trust-warning";
     private static final String SENSITIVE_READ = "covey.sensitive-read";
     private static final String GRANT = "covey.grant";
     private static final String SIGNED_IN = "covey.signed-in";
@@ -58,26 +58,18 @@ public final class AccessGuard {
             MessagesApi.PUBLISH_AND_WAIT.toString(),
             ClusterApi.ME.toString());
 
-    private final ManagementAccess access;
-    private final BrokerMetrics metrics;
-    private final LoginRateLimiter failures = new LoginRateLimiter();
-    private final RefusalLog log = new RefusalLog(LOG::info, System.nanoTime(), Metric.MANAGEMENT_REFUSED.id());
+    /** The requests other than reads that the roles read and monitor may send. */
+    private static final Set<String> SIGN_IN_REQUESTS =
+            Set.of(TokensApi.CREATE_LINK.toString(), "POST " + DashboardSessions.TOKEN_PATH);
 
-    /** The reason why a request was denied. The lower-case names are metric label values. */
-    private enum DenialReason {
-        NO_CREDENTIALS,
-        WRONG_CREDENTIALS,
-        ROLE,
-        WAITS,
-        BUSY,
-        PROVIDER_UNAVAILABLE,
-        FOREIGN_PAGE,
-        HOST
-    }
+    private final ManagementAccess access;
+    private final Denials denials;
+    private final DashboardSessions sessions = new DashboardSessions();
+    private final LoginRateLimiter failures = new LoginRateLimiter();
 
     public AccessGuard(ManagementAccess access, BrokerMetrics metrics) {
         this.access = access;
-        this.metrics = metrics;
+        this.denials = new Denials(access, metrics);
     }
 
     /**
@@ -103,19 +95,22 @@ public final class AccessGuard {
         return context.get(SIGNED_IN, false);
     }
 
-    /** Checks a caller's credentials again, and completes with whether they still give the same rights. */
-    private interface Recheck {
-        CompletableFuture<Boolean> isValid();
+    /** Returns the caller of a request that has passed {@link #check}. */
+    static Caller caller(RoutingContext context) {
+        return new Caller(
+                Objects.requireNonNullElse(user(context), "the local dashboard"),
+                grant(context),
+                context.get(RECHECK, () -> CompletableFuture.completedFuture(true)));
     }
 
     /** Ends a streaming response, with the reason, once the caller's credentials have expired or were revoked. */
     public static void endWithCredentials(RoutingContext context, Consumer<String> end) {
-        Recheck recheck = context.get(RECHECK);
+        Supplier<CompletableFuture<Boolean>> recheck = context.get(RECHECK);
         if (recheck == null || context.response().ended() || context.response().closed()) {
             return;
         }
         context.vertx().setTimer(RECHECK_MILLIS, timer -> Future.fromCompletionStage(
-                        recheck.isValid(), context.vertx().getOrCreateContext())
+                        recheck.get(), context.vertx().getOrCreateContext())
                 .onComplete(checked -> {
                     if (checked.succeeded() && checked.result()) {
                         endWithCredentials(context, end);
@@ -125,7 +120,7 @@ public final class AccessGuard {
                 }));
     }
 
-    private Recheck recheck(AuthorizationHeader given, Grant granted) {
+    private Supplier<CompletableFuture<Boolean>> recheck(AuthorizationHeader given, Grant granted) {
         return () -> {
             CompletableFuture<Boolean> valid = new CompletableFuture<>();
             access.operators()
@@ -137,15 +132,25 @@ public final class AccessGuard {
         };
     }
 
-    /** Adds the routes by which a browser signs in, if that is configured. They must precede {@link #check}. */
+    /** Adds the routes by which a browser signs in and out without credentials. They must precede {@link #check}. */
     public void mountSignIn(Router router) {
-        if (allowsSignIn()) {
-            new SignInRoutes(Objects.requireNonNull(access.oidc()), this::refuse).mount(router);
+        sessions.mountPublic(
+                router,
+                context -> denials.refuse(
+                        context,
+                        FORBIDDEN,
+                        Reason.WRONG_CREDENTIALS,
+                        "this sign-in link was used, has expired, or is for another node; run `covey dashboard` again"));
+        if (access.allowsSignIn()) {
+            new SignInRoutes(Objects.requireNonNull(access.oidc()), denials::refuse).mount(router);
+        } else {
+            router.get("/auth/signed-out").handler(context -> AccessDeniedPage.CREDENTIALS.send(context, OK, ""));
         }
     }
 
-    private boolean allowsSignIn() {
-        return access.oidc() != null && access.oidc().settings().allowsSignIn();
+    /** Adds the routes that turn credentials into a dashboard session. They must follow {@link #check}. */
+    public void mountSessions(Router router) {
+        sessions.mountGuarded(router);
     }
 
     /** Rejects a read of sensitive data unless the caller has the operate role. */
@@ -161,14 +166,9 @@ public final class AccessGuard {
         return context.get(SENSITIVE_READ, false);
     }
 
-    /** Returns whether the dashboard has to warn that {@code management.trust-local} is unset. */
-    public static boolean needsLocalTrustWarning(RoutingContext context) {
-        return context.get(LOCAL_TRUST_WARNING, false);
-    }
-
     /** Logs the summaries of repeated denials. Call this every few seconds. */
     public void tick() {
-        log.tick(System.nanoTime());
+        denials.tick();
     }
 
     public void checkMetrics(RoutingContext context) {
@@ -185,38 +185,67 @@ public final class AccessGuard {
         String authorization = request.getHeader(HttpHeaders.AUTHORIZATION);
         AuthorizationHeader given = authorization == null ? null : AuthorizationHeader.of(authorization);
         ProviderToken token = ProviderToken.of(request, given, access.oidc());
-        boolean checksCredentials = token != null || (authorization != null && access.hasCredentials());
+        boolean hasCookieOnly = authorization == null && (token == null || token.isSession());
+        Caller session = hasCookieOnly ? sessions.session(request) : null;
+        AuthorizationHeader ofCookie = hasCookieOnly ? DashboardSessions.token(request) : null;
+        AuthorizationHeader credentials = ofCookie == null ? given : ofCookie;
         boolean local = LocalRequest.isFromThisHost(request);
-        context.put(LOCAL_TRUST_WARNING, access.needsLocalTrustWarning());
-        if (CsrfCheck.isCrossSite(request, access.hosts(), checksCredentials)) {
-            refuse(
+        boolean hasLocalToken = local && isLocalToken(credentials);
+        boolean verifies = (authorization != null || ofCookie != null) && access.hasCredentials();
+        boolean hasCookie = session != null || (ofCookie != null && (verifies || hasLocalToken));
+        Path tokenFile = access.operators().localTokenFile();
+        context.put(SIGNED_IN, hasCookie || (token != null && token.isSession()));
+        if (CsrfCheck.isCrossSite(request, access.hosts(), token != null || verifies || hasCookie)) {
+            denials.refuse(
                     context,
                     FORBIDDEN,
-                    DenialReason.FOREIGN_PAGE,
+                    Reason.FOREIGN_PAGE,
                     "cross-site requests are not allowed; for the dashboard behind a proxy,"
                             + " forward the Host header or add the proxy's name to management.allowed-hosts");
-        } else if (local && isLocalToken(given)) {
-            context.put(USER, "the local token");
+        } else if (isSignedIn(context) && !ApiRouter.isRead(request) && !CsrfCheck.isFromDashboard(request)) {
+            denials.refuse(
+                    context, FORBIDDEN, Reason.FOREIGN_PAGE, "only the dashboard may make changes with its session");
+        } else if (hasLocalToken) {
+            if (!access.localRestriction().isEmpty()) { // otherwise it is a local request like any other
+                context.put(USER, "the local token");
+            }
             context.next();
-        } else if (token != null) {
+        } else if (local
+                && tokenFile != null
+                && request.headers().contains(TokensApi.FIND_TOKEN_HEADER)
+                && (verifies || !access.localRestriction().isEmpty())) {
+            Denials.sendTokenFile(context, tokenFile);
+        } else if (session != null) {
+            resume(context, session);
+        } else if (token != null && !hasCookie) {
             verify(context, token);
-        } else if (checksCredentials) {
-            authenticate(context, given);
-        } else if (access.oidc() != null) {
+        } else if (verifies) {
+            authenticate(context, credentials);
+        } else {
+            checkWithoutCredentials(context, local);
+        }
+    }
+
+    private void checkWithoutCredentials(RoutingContext context, boolean local) {
+        String restriction = access.localRestriction();
+        if (access.oidc() != null) {
             requireSignIn(context);
         } else if (!local) {
-            requireCredentials(context);
-        } else if (access.localTrust() == ManagementAccess.LocalTrust.UNTRUSTED) {
-            requireLocalCredentials(context);
-        } else if (!LocalRequest.hasNameOfThisHost(request, access.hosts())) {
-            refuse(
+            denials.requireCredentials(context);
+        } else if (!restriction.isEmpty()) {
+            denials.requireLocalCredentials(context, restriction);
+        } else if (!LocalRequest.hasNameOfThisHost(context.request(), access.hosts())) {
+            denials.refuse(
                     context,
                     FORBIDDEN,
-                    DenialReason.HOST,
+                    Reason.HOST,
                     "without credentials, the host must be localhost, an IP address or a name in"
                             + " management.allowed-hosts");
         } else {
-            context.next();
+            Supplier<CompletableFuture<Boolean>> stillOpen = () ->
+                    CompletableFuture.completedFuture(access.localRestriction().isEmpty());
+            sessions.keepAccess(context, () -> !access.localRestriction().isEmpty());
+            context.put(RECHECK, stillOpen).next();
         }
     }
 
@@ -224,74 +253,41 @@ public final class AccessGuard {
         return given != null && given.user() == null && access.operators().isLocalToken(given.secret());
     }
 
-    private void requireLocalCredentials(RoutingContext context) {
-        boolean named = access.operators().hasCredentials();
-        if (named) {
-            challenge(context);
-        }
-        refuse(
-                context,
-                named ? UNAUTHORIZED : FORBIDDEN,
-                DenialReason.NO_CREDENTIALS,
-                "credentials are required, since management.trust-local is false; "
-                        + (named ? "send a user or a token" : "set management.users-file or management.tokens-file")
-                        + ", or run covey commands as the node's user and with its storage.directory");
-    }
-
-    private void requireCredentials(RoutingContext context) {
-        if (access.operators().hasCredentials()) {
-            challenge(context);
-            refuse(
-                    context,
-                    UNAUTHORIZED,
-                    DenialReason.NO_CREDENTIALS,
-                    "remote requests need a user name and password, or a token");
-        } else {
-            refuse(
-                    context,
-                    FORBIDDEN,
-                    DenialReason.NO_CREDENTIALS,
-                    "remote access is disabled; to enable it, set management.users-file or"
-                            + " management.tokens-file");
-        }
-    }
-
-    /** With a provider, a browser prompts for a password only if the user has asked for that. */
-    private void challenge(RoutingContext context) {
-        boolean isBasic = access.oidc() == null || (access.operators().hasCredentials() && wantsPassword(context));
-        context.response()
-                .putHeader(
-                        "www-authenticate",
-                        isBasic ? "Basic realm=\"covey\", charset=\"UTF-8\"" : "Bearer realm=\"covey\"");
-    }
-
-    private static boolean wantsPassword(RoutingContext context) {
-        return "login=password".equals(context.request().query());
+    /** Passes the request of a session on, if the credentials that created its sign-in link are still valid. */
+    private void resume(RoutingContext context, Caller session) {
+        Future.fromCompletionStage(session.recheck().get(), context.vertx().getOrCreateContext())
+                .onComplete(
+                        valid -> {
+                            if (valid) {
+                                authorize(context.put(RECHECK, session.recheck()), session.user(), session.grant());
+                            } else {
+                                refuseWrong(context, "the credentials have expired or were revoked");
+                            }
+                        },
+                        context::fail);
     }
 
     private void requireSignIn(RoutingContext context) {
         if (SignInRoutes.SIGNED_IN.equals(context.request().query())) {
-            refuse(
+            denials.refuse(
                     context,
                     UNAUTHORIZED,
-                    DenialReason.NO_CREDENTIALS,
+                    Reason.NO_CREDENTIALS,
                     "the browser has not kept the session cookie; allow cookies, and check management.oidc.redirect-url");
         } else if (!redirectsToSignIn(context)) {
-            challenge(context);
-            refuse(
+            denials.unauthorized(
                     context,
-                    UNAUTHORIZED,
-                    DenialReason.NO_CREDENTIALS,
+                    Reason.NO_CREDENTIALS,
                     "credentials are required; send a token of management.oidc.issuer, an API token or a user");
         }
     }
 
     /** Sends a browser that loads the dashboard to the provider, and returns whether it did. */
     private boolean redirectsToSignIn(RoutingContext context) {
-        boolean redirects = allowsSignIn()
+        boolean redirects = access.allowsSignIn()
                 && "/".equals(context.request().path())
                 && AccessDeniedPage.isWanted(context.request())
-                && !wantsPassword(context)
+                && !Denials.wantsPassword(context.request())
                 && !SignInRoutes.SIGNED_IN.equals(context.request().query());
         if (redirects) {
             SignInRoutes.redirect(context, "auth/login");
@@ -300,40 +296,19 @@ public final class AccessGuard {
     }
 
     private void verify(RoutingContext context, ProviderToken token) {
-        if (token.isSession()
-                && !ApiRouter.isRead(context.request())
-                && !CsrfCheck.isFromDashboard(context.request())) {
-            refuse(
-                    context,
-                    FORBIDDEN,
-                    DenialReason.FOREIGN_PAGE,
-                    "only the dashboard may make changes with its session");
-            return;
-        }
         CompletableFuture<OidcUser> verified =
                 Objects.requireNonNull(access.oidc()).verify(token.text(), token.isSession());
-        Recheck unexpired = () -> verified.thenApply(user -> System.currentTimeMillis() < user.expiresAtMillis());
+        Supplier<CompletableFuture<Boolean>> unexpired =
+                () -> verified.thenApply(user -> System.currentTimeMillis() < user.expiresAtMillis());
         context.put(RECHECK, unexpired);
         Future.fromCompletionStage(verified, context.vertx().getOrCreateContext())
-                .onComplete(
-                        user -> authorize(
-                                context.put(SIGNED_IN, token.isSession()), user.name(), Grant.of(user.role())),
-                        failure -> {
-                            if (!(Responses.causeOf(failure) instanceof OidcException known)) {
-                                context.fail(failure);
-                            } else if (!token.isSession() || !redirectsToSignIn(context)) {
-                                refuse(context, known);
-                            }
-                        });
-    }
-
-    private void refuse(RoutingContext context, OidcException failure) {
-        String why = String.valueOf(failure.getMessage());
-        switch (failure.kind()) {
-            case INVALID -> refuseWrong(context, why);
-            case NO_ROLE -> refuse(context, FORBIDDEN, DenialReason.ROLE, why);
-            case UNAVAILABLE -> refuse(context, UNAVAILABLE, DenialReason.PROVIDER_UNAVAILABLE, why);
-        }
+                .onComplete(user -> authorize(context, user.name(), Grant.of(user.role())), failure -> {
+                    if (!(Responses.causeOf(failure) instanceof OidcException known)) {
+                        context.fail(failure);
+                    } else if (!token.isSession() || !redirectsToSignIn(context)) {
+                        denials.refuse(context, known);
+                    }
+                });
     }
 
     /** Passes an authenticated request on, if its role allows it. */
@@ -344,16 +319,17 @@ public final class AccessGuard {
             Responses.hidePayloads(context);
         }
         if (grant.role() == ManagementRole.PUBLISH && !PUBLISHER_REQUESTS.contains(request)) {
-            refuse(context, FORBIDDEN, DenialReason.ROLE, "this token can only publish");
+            denials.refuse(context, FORBIDDEN, Reason.ROLE, "this token can only publish");
         } else if (grant.role() == ManagementRole.PUBLISH
                 || mayOperate(context)
-                || ApiRouter.isRead(context.request())) {
+                || ApiRouter.isRead(context.request())
+                || SIGN_IN_REQUESTS.contains(request)) {
             context.next();
         } else {
-            refuse(
+            denials.refuse(
                     context,
                     FORBIDDEN,
-                    DenialReason.ROLE,
+                    Reason.ROLE,
                     "these credentials are read-only; add the user to management.operators, or use a token"
                             + " with the operate role in management.tokens-file"
                             + (access.oidc() == null ? "" : " or management.oidc.operate"));
@@ -362,23 +338,18 @@ public final class AccessGuard {
 
     private void authenticate(RoutingContext context, @Nullable AuthorizationHeader given) {
         if (given == null) {
-            challenge(context);
-            refuse(
-                    context,
-                    UNAUTHORIZED,
-                    DenialReason.WRONG_CREDENTIALS,
-                    "the Authorization header must use the Basic or Bearer scheme");
+            refuseWrong(context, "the Authorization header must use the Basic or Bearer scheme");
             return;
         }
-        String who = address(context.request()) + " " + given.user();
+        String who = Denials.address(context.request()) + " " + given.user();
         long waitMillis = given.user() == null ? 0 : failures.waitMillis(who, nowMillis());
         if (waitMillis > 0) {
             long seconds = TimeUnit.MILLISECONDS.toSeconds(waitMillis) + 1;
             context.response().putHeader(HttpHeaders.RETRY_AFTER, Long.toString(seconds));
-            refuse(
+            denials.refuse(
                     context,
                     TOO_MANY,
-                    DenialReason.WAITS,
+                    Reason.WAITS,
                     "too many wrong passwords for this user; try again in " + seconds + " s");
             return;
         }
@@ -397,10 +368,10 @@ public final class AccessGuard {
             String user = given.user() == null ? access.operators().describeToken(given.secret()) : given.user();
             authorize(context.put(RECHECK, recheck(given, answer.grant())), user, answer.grant());
         } else if (answer.isBusy()) {
-            refuse(
+            denials.refuse(
                     context,
                     UNAVAILABLE,
-                    DenialReason.BUSY,
+                    Reason.BUSY,
                     "too many password checks are in progress; try again in a second");
         } else if (given.user() == null) {
             context.vertx().setTimer(WRONG_TOKEN_MILLIS, late -> refuseWrong(context, "wrong token"));
@@ -412,52 +383,9 @@ public final class AccessGuard {
 
     private void refuseWrong(RoutingContext context, String why) {
         if (!context.response().closed()) {
-            challenge(context);
-            refuse(context, UNAUTHORIZED, DenialReason.WRONG_CREDENTIALS, why);
+            DashboardSessions.deleteCookie(context.request());
+            denials.unauthorized(context, Reason.WRONG_CREDENTIALS, why);
         }
-    }
-
-    private void refuse(RoutingContext context, int status, DenialReason reason, String why) {
-        metrics.meters()
-                .counter(Metric.MANAGEMENT_REFUSED, reason.name().toLowerCase(Locale.ROOT))
-                .increment();
-        String address = address(context.request());
-        log.log(
-                address + " " + reason,
-                "denied a management request; reason=" + reason.name().toLowerCase(Locale.ROOT),
-                "denied a management request; address=" + address + " reason="
-                        + reason.name().toLowerCase(Locale.ROOT) + ": " + why,
-                System.nanoTime());
-        if (AccessDeniedPage.isWanted(context.request())) {
-            if (access.oidc() == null || reason == DenialReason.FOREIGN_PAGE) {
-                page(status, reason).send(context, status, "");
-            } else {
-                (allowsSignIn() ? AccessDeniedPage.SIGN_IN_FAILED : AccessDeniedPage.TOKEN).send(context, status, why);
-            }
-        } else {
-            Responses.error(context, status, why);
-        }
-    }
-
-    private AccessDeniedPage page(int status, DenialReason reason) {
-        return switch (reason) {
-            case NO_CREDENTIALS ->
-                status == UNAUTHORIZED
-                        ? AccessDeniedPage.CREDENTIALS
-                        : access.localTrust() == ManagementAccess.LocalTrust.UNTRUSTED
-                                ? AccessDeniedPage.NO_USERS
-                                : AccessDeniedPage.CLOSED;
-            case WRONG_CREDENTIALS, ROLE -> AccessDeniedPage.CREDENTIALS;
-            case WAITS, BUSY, PROVIDER_UNAVAILABLE -> AccessDeniedPage.LATER;
-            case FOREIGN_PAGE -> AccessDeniedPage.FOREIGN;
-            case HOST -> AccessDeniedPage.NAME;
-        };
-    }
-
-    private static String address(HttpServerRequest request) {
-        return request.remoteAddress() == null
-                ? ""
-                : String.valueOf(request.remoteAddress().hostAddress());
     }
 
     private static long nowMillis() {

@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Recognises requests from the node's own host. They need no credentials unless {@code management.trust-local} is false. */
+/** Recognises requests from the node's own host. */
 final class LocalRequest {
     private static final Pattern PORT = Pattern.compile(":\\d*$");
     private static final Pattern LITERAL = Pattern.compile("\\[.*]|\\d{1,3}(\\.\\d{1,3}){3}");

@@ -24,8 +24,8 @@ public record ManagementAccess(
         @Nullable OidcProvider oidc) {
     /** The value of {@code management.trust-local}. */
     public enum LocalTrust {
-        /** Trusted, since the key is unset. */
-        DEFAULT,
+        /** Trusted while the node has no authentication and no ACL. */
+        AUTO,
         TRUSTED,
         UNTRUSTED
     }
@@ -39,8 +39,21 @@ public record ManagementAccess(
         return oidc != null || operators.hasCredentials();
     }
 
-    /** Returns whether credentials are configured that a local proxy bypasses, probably without the operator knowing. */
-    public boolean needsLocalTrustWarning() {
-        return localTrust == LocalTrust.DEFAULT && operators.hasCredentials();
+    /** Returns whether browsers can sign in at the provider. */
+    boolean allowsSignIn() {
+        return oidc != null && oidc.settings().allowsSignIn();
+    }
+
+    /** Returns why requests from the node's own host need credentials, or the empty string if they need none. */
+    String localRestriction() {
+        if (oidc != null) {
+            return "management.oidc.issuer is set";
+        }
+        return switch (localTrust) {
+            case TRUSTED -> "";
+            case UNTRUSTED -> "management.trust-local is false";
+            case AUTO ->
+                operators.hasCredentials() ? "the node has management users or API tokens" : operators.restriction();
+        };
     }
 }

@@ -2,11 +2,15 @@ package io.covey.management.access;
 
 import io.covey.auth.grant.Grant;
 import io.covey.auth.grant.ManagementRole;
+import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Authenticates the users and tokens of the management port. */
 public interface ManagementAuthenticator {
+    /** The {@link #restriction} of a node that does not know yet whether the cluster stores users, tokens or rules. */
+    String STARTING = "the node has not loaded the stored users, tokens and ACL yet";
+
     /**
      * The result of authentication.
      *
@@ -29,6 +33,19 @@ public interface ManagementAuthenticator {
      * metrics.
      */
     boolean hasCredentials();
+
+    /** Returns whether any user has a password, so that a browser's password prompt can succeed. */
+    boolean hasPasswords();
+
+    /**
+     * Returns what restricts MQTT clients, as a clause such as "auth.password-file is set", or the empty string if the
+     * node has no authentication and no ACL. Returns {@link #STARTING} until the node knows.
+     */
+    String restriction();
+
+    /** Returns the file that has the token for the command line, or null if the node has not written one. */
+    @Nullable
+    Path localTokenFile();
 
     /** Returns whether this is the token that the node wrote to its data directory for the command line. */
     boolean isLocalToken(byte[] token);

@@ -25,12 +25,16 @@ record ProviderToken(String text, boolean isSession) {
             return new ProviderToken(ofProxy.replaceFirst("(?i)^bearer ", "").strip(), false);
         }
         if (request.headers().contains(HttpHeaders.AUTHORIZATION)) {
-            String bearer =
-                    given == null || given.user() != null ? "" : new String(given.secret(), StandardCharsets.UTF_8);
-            return JwtKeys.isToken(bearer) ? new ProviderToken(bearer, false) : null;
+            return given != null && isJwt(given)
+                    ? new ProviderToken(new String(given.secret(), StandardCharsets.UTF_8), false)
+                    : null;
         }
         String session = provider.settings().allowsSignIn() ? SessionCookies.token(request) : "";
         return session.isEmpty() ? null : new ProviderToken(session, true);
+    }
+
+    static boolean isJwt(AuthorizationHeader given) {
+        return given.user() == null && JwtKeys.isToken(new String(given.secret(), StandardCharsets.UTF_8));
     }
 
     /** Omits the token, so that it never reaches a log. */

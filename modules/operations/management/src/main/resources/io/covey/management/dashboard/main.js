@@ -3,7 +3,7 @@ import {html, render} from './common/page.js';
 import {useEffect, useState} from './lib/hooks.js';
 import {useAnswer} from './common/api.js';
 import {caller, choose, language, languages, t} from './i18n/text.js';
-import {Failure, Notice, address} from './common/parts.js';
+import {Failure, address} from './common/parts.js';
 import {AclRules} from './access/acl.js';
 import {Backup} from './cluster/backup.js';
 import {Bans} from './access/bans.js';
@@ -135,8 +135,6 @@ function Frame() {
     </nav>
     <main id="main" tabindex="-1">
       ${me.failure && !me.answer && html`<${Failure} failure=${me.failure} again=${me.reload} />`}
-      ${me.answer?.localTrustWarning && html`<${Notice} kind="warning" title=${t('frame.localTrustTitle')}>
-        ${t('frame.localTrustDetail')}<//>`}
       ${me.answer && html`<${Page} key=${shown[0] + (at.parameters.id ?? '')} me=${me.answer} hasTenants=${hasTenants} mayChange=${me.answer.role === 'operate'} ...${at} />`}
     </main>`;
 }

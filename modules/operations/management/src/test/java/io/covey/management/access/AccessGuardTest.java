@@ -2,6 +2,9 @@ package io.covey.management.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.auth.grant.Grant;
+import io.covey.auth.grant.ManagementRole;
+import io.covey.management.ManagementServer;
 import io.covey.management.NamedOperators;
 import io.covey.management.OpenApiRoutes;
 import io.covey.management.access.ManagementAccess.LocalTrust;
@@ -14,9 +17,15 @@ import io.vertx.ext.web.Router;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +36,8 @@ class AccessGuardTest {
     private static final String LOCAL_TOKEN = "Authorization: Bearer " + NamedOperators.LOCAL_TOKEN;
     private static final String TOKEN = "0123456789abcdefghij";
 
+    private static final String DASHBOARD = "x-covey-dashboard: 1";
+
     private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
     private final BrokerMetrics metrics = new BrokerMetrics();
     private final NamedOperators named = new NamedOperators()
@@ -35,13 +46,15 @@ class AccessGuardTest {
             .with("carl:secret", Result.BUSY)
             .with(TOKEN, Result.READ);
 
+    private final NamedOperators open = new NamedOperators();
+
     @AfterEach
     void close() throws Exception {
         vertx.close().toCompletionStage().toCompletableFuture().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     }
 
     private int listen(ManagementAuthenticator operators, boolean metricsOpen) throws Exception {
-        return listen(operators, metricsOpen, LocalTrust.DEFAULT);
+        return listen(operators, metricsOpen, LocalTrust.TRUSTED);
     }
 
     private int listen(ManagementAuthenticator operators, boolean metricsOpen, LocalTrust trust) throws Exception {
@@ -49,7 +62,14 @@ class AccessGuardTest {
                 new ManagementAccess(operators, Set.of("box.example"), metricsOpen, trust, null, null), metrics);
         Router router = Router.router(vertx);
         router.get("/metrics").handler(guard::checkMetrics).handler(context -> context.end("metrics"));
+        guard.mountSignIn(router);
         router.route().handler(guard::check);
+        guard.mountSessions(router);
+        router.put("/api/v1/users/first").handler(context -> {
+            open.restrictedBy("there is a user");
+            context.end();
+        });
+        router.route().failureHandler(ManagementServer::failed);
         new OpenApiRoutes("node", "cluster").mount(router);
         router.get("/stream").handler(context -> {
             AccessGuard.endWithCredentials(context, context::end);
@@ -220,22 +240,115 @@ class AccessGuardTest {
     void withoutLocalTrustAndUsersOnlyTheLocalTokenPasses() throws Exception {
         int port = listen(new NamedOperators(), true, LocalTrust.UNTRUSTED);
 
-        assertThat(status(port, "GET /api")).isEqualTo(403);
-        assertThat(status(port, "GET /api", basic("who:ever"))).isEqualTo(403);
-        assertThat(status(port, "GET /api", "Authorization: Bearer wrong")).isEqualTo(403);
+        assertThat(status(port, "GET /api")).isEqualTo(401);
+        assertThat(status(port, "GET /api", basic("who:ever"))).isEqualTo(401);
+        assertThat(status(port, "GET /api", "Authorization: Bearer wrong")).isEqualTo(401);
         assertThat(status(port, "GET /api", LOCAL_TOKEN, ELSEWHERE)).isEqualTo(403);
         assertThat(status(port, "GET /api", LOCAL_TOKEN)).isEqualTo(200);
-        assertThat(ask(port, "GET /", "Accept: text/html")).contains("has no users yet");
+        assertThat(ask(port, "GET /", "Accept: text/html"))
+                .contains("covey dashboard")
+                .doesNotContain("www-authenticate: Basic");
     }
 
     @Test
-    void theDashboardWarnsOnlyIfCredentialsAreConfiguredAndLocalTrustIsUnset() throws Exception {
-        String warning = "\"localTrustWarning\" : ";
-        for (LocalTrust trust : LocalTrust.values()) {
-            assertThat(ask(listen(named, true, trust), "GET /api/v1/me", basic("ben:secret")))
-                    .contains(warning + (trust == LocalTrust.DEFAULT));
-        }
-        assertThat(ask(listen(new NamedOperators(), true), "GET /api/v1/me")).contains(warning + false);
+    void byDefaultALocalRequestNeedsCredentialsUnlessTheNodeIsKnownToBeOpen() throws Exception {
+        int port = listen(open, true, LocalTrust.AUTO);
+        assertThat(status(port, "GET /api")).isEqualTo(200);
+
+        open.restrictedBy(ManagementAuthenticator.STARTING);
+        assertThat(status(port, "GET /api")).isEqualTo(503);
+        assertThat(status(port, "GET /api", LOCAL_TOKEN)).isEqualTo(200);
+
+        open.restrictedBy("access.file is set");
+        assertThat(ask(port, "GET /api")).startsWith("HTTP/1.1 401").contains("access.file is set", "covey dashboard");
+        assertThat(ask(port, "GET /api", "x-covey-find-token: 1")).contains("x-covey-token-file: %2Fdata");
+        assertThat(ask(port, "GET /api", "x-covey-find-token: 1", ELSEWHERE)).doesNotContain("8080.token");
+        assertThat(status(listen(open, true, LocalTrust.TRUSTED), "GET /api")).isEqualTo(200);
+        assertThat(status(listen(named, true, LocalTrust.AUTO), "GET /api")).isEqualTo(401);
+    }
+
+    private static String find(String pattern, String response) {
+        Matcher found = Pattern.compile(pattern).matcher(response);
+        assertThat(found.find()).as(response).isTrue();
+        return found.group(1);
+    }
+
+    private static String cookie(String response) {
+        return "Cookie: " + find("(?i)set-cookie: ([^;]+);.*HTTPOnly", response);
+    }
+
+    private static String link(int port, String... headers) throws IOException {
+        return "GET " + find("(/auth/link[^\"]+)", ask(port, "POST /api/v1/sign-in-links", headers));
+    }
+
+    @Test
+    void aSignInLinkWorksOnceAndItsSessionEndsWithTheCredentialsThatCreatedIt() throws Exception {
+        int port = listen(named, true, LocalTrust.AUTO);
+        String link = link(port, "Authorization: Bearer " + TOKEN);
+
+        String cookie = cookie(ask(port, link, ELSEWHERE));
+
+        assertThat(link + cookie).doesNotContain(TOKEN);
+        assertThat(ask(port, link)).startsWith("HTTP/1.1 403").doesNotContainIgnoringCase("set-cookie");
+        assertThat(status(port, "GET /api", cookie, ELSEWHERE)).isEqualTo(200);
+        assertThat(status(port, "DELETE /api", cookie, DASHBOARD)).isEqualTo(403);
+        assertThat(status(port, "POST /api/v1/sign-in-links", cookie, DASHBOARD))
+                .isEqualTo(403);
+        named.with(TOKEN, Result.WRONG);
+        assertThat(status(port, "GET /api", cookie)).isEqualTo(401);
+    }
+
+    @Test
+    void aSessionMakesChangesOnlyThroughTheDashboardAndEndsAtSignOut() throws Exception {
+        int port = listen(named, true, LocalTrust.AUTO);
+        String cookie = cookie(ask(port, link(port, LOCAL_TOKEN)));
+
+        assertThat(status(port, "DELETE /api", cookie)).isEqualTo(403);
+        assertThat(status(port, "DELETE /api", cookie, DASHBOARD)).isEqualTo(200);
+        assertThat(status(port, "POST /auth/logout", cookie, DASHBOARD)).isEqualTo(200);
+        assertThat(status(port, "GET /api", cookie)).isEqualTo(401);
+    }
+
+    @Test
+    void aTokenSignsInUntilItIsRevoked() throws Exception {
+        int port = listen(named, true, LocalTrust.AUTO);
+        assertThat(ask(port, "POST /auth/token", "Authorization: Bearer wrong", DASHBOARD))
+                .startsWith("HTTP/1.1 401")
+                .doesNotContain("www-authenticate: Basic");
+
+        String cookie = cookie(ask(port, "POST /auth/token", "Authorization: Bearer " + TOKEN, DASHBOARD));
+
+        assertThat(ask(port, "GET /api/v1/me", cookie)).contains("\"read\"", "\"signedIn\" : true");
+        named.with(TOKEN, Result.WRONG);
+        assertThat(status(port, "GET /api", cookie)).isEqualTo(401);
+    }
+
+    @Test
+    void onlyTheDashboardThatAddsTheFirstUserKeepsItsAccess() throws Exception {
+        int port = listen(open, true, LocalTrust.AUTO);
+        String earlier = cookie(ask(port, link(port)));
+
+        String cookie = cookie(ask(port, "PUT /api/v1/users/first", DASHBOARD));
+
+        assertThat(status(port, "DELETE /api", cookie, DASHBOARD)).isEqualTo(200);
+        assertThat(status(port, "GET /api", earlier)).isEqualTo(401);
+    }
+
+    @Test
+    void codesExpireAndOneCallerCannotEvictThoseOfAnother() {
+        AtomicLong nanos = new AtomicLong();
+        ExpiringCodes codes = new ExpiringCodes(Duration.ofNanos(10), nanos::get);
+        Caller anna = new Caller("anna", Grant.of(ManagementRole.READ), CompletableFuture::new);
+        Caller ben = new Caller("ben", anna.grant(), anna.recheck());
+        String ofAnna = codes.create(anna);
+        String oldest = codes.create(ben);
+
+        IntStream.range(0, ExpiringCodes.PER_CALLER_MAX).forEach(i -> codes.create(ben));
+
+        assertThat(codes.find(oldest)).isNull();
+        assertThat(codes.find(ofAnna)).isEqualTo(anna);
+        nanos.set(10);
+        assertThat(codes.find(ofAnna)).isNull();
     }
 
     /** By default nginx sends the upstream's address as Host. */

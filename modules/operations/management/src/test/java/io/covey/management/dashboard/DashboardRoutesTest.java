@@ -93,7 +93,7 @@ class DashboardRoutesTest {
                 "x-forwarded-for",
                 "192.0.2.1");
         assertThat(chinese.statusCode()).isEqualTo(403);
-        assertThat(chinese.body()).contains("lang=\"zh-CN\"", "SSH").doesNotContain("\"error\"");
+        assertThat(chinese.body()).contains("lang=\"zh-CN\"", "covey dashboard").doesNotContain("\"error\"");
         HttpResponse<String> english = port.send("GET", "/", "", "accept", "text/html", "x-forwarded-for", "192.0.2.1");
         assertThat(english.body()).contains("lang=\"en\"", "management.users-file");
         HttpResponse<String> program = port.send("GET", "/", "", "x-forwarded-for", "192.0.2.1");

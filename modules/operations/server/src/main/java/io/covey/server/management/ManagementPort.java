@@ -208,13 +208,12 @@ public final class ManagementPort {
             BackupRoutes.Source backup) {
         ManagementSettings management = settings.management();
         ManagementUsers opened = ManagementUsers.open(
-                management, localToken, administration.state().tokens());
+                management, localToken, administration.state().tokens(), this::restriction);
         OidcProvider provider = management.oidc() == null
                 ? null
                 : new OidcProvider(management.oidc(), administration.state()::sessionKey);
         oidc = provider;
         ManagementAccess access = management.access(opened, provider);
-        warnOfLocalTrust(access);
         users = opened;
         management.registerMetrics(metrics);
         vertx.setPeriodic(
@@ -258,7 +257,7 @@ public final class ManagementPort {
                 })
                 .recover(failure -> Future.failedFuture(cannotListen(host + ":" + wanted, failure)))
                 .compose(server -> vertx.executeBlocking(() -> {
-                    localToken.renew(server.port(), access.localTrust() == ManagementAccess.LocalTrust.UNTRUSTED);
+                    localToken.renew(server.port());
                     return server;
                 }));
     }
@@ -280,12 +279,8 @@ public final class ManagementPort {
         vertx.setPeriodic(MissingSinks.POLL_MILLIS, timer -> missing.poll());
     }
 
-    private static void warnOfLocalTrust(ManagementAccess access) {
-        if (access.needsLocalTrustWarning()) {
-            LOG.warn("management credentials are configured, but requests from this host need none, including those"
-                    + " that a local reverse proxy or sidecar forwards; set management.trust-local=false, or true to"
-                    + " accept this");
-        }
+    private String restriction() {
+        return ClientRestrictions.of(this::effectiveConfiguration, administration.state());
     }
 
     /** Sets the open MQTT listeners, or null when they close. */

@@ -16,8 +16,10 @@ import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.Connect;
 import io.covey.server.settings.LocalToken;
 import io.covey.server.settings.ManagementSettings;
+import java.nio.file.Path;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,13 +39,16 @@ final class ManagementUsers implements ManagementAuthenticator {
     private final @Nullable WatchedFile<ApiTokenFile> tokens;
     private final LocalToken localToken;
     private final ApiTokens storedTokens;
+    private final Supplier<String> restriction;
 
     private ManagementUsers(
             @Nullable AuthenticatorChain users,
             ManagementSettings settings,
             @Nullable WatchedFile<ApiTokenFile> tokens,
             LocalToken localToken,
-            ApiTokens storedTokens) {
+            ApiTokens storedTokens,
+            Supplier<String> restriction) {
+        this.restriction = restriction;
         this.storedTokens = storedTokens;
         this.localToken = localToken;
         this.users = users;
@@ -53,14 +58,16 @@ final class ManagementUsers implements ManagementAuthenticator {
     }
 
     /** Loads the files, which {@link ManagementSettings#check} has already validated. */
-    static ManagementUsers open(ManagementSettings settings, LocalToken localToken, ApiTokens storedTokens) {
+    static ManagementUsers open(
+            ManagementSettings settings, LocalToken localToken, ApiTokens storedTokens, Supplier<String> restriction) {
         try {
             return new ManagementUsers(
                     settings.usersFile() == null ? null : AuthenticatorChain.ofUsers(settings.usersFile(), WAITING_MAX),
                     settings,
                     settings.tokensFile() == null ? null : ApiTokenFile.watch(settings.tokensFile()),
                     localToken,
-                    storedTokens);
+                    storedTokens,
+                    restriction);
         } catch (UnusableFileException changedSince) {
             throw new ConfigurationException(String.valueOf(changedSince.getMessage()));
         }
@@ -69,6 +76,21 @@ final class ManagementUsers implements ManagementAuthenticator {
     @Override
     public boolean hasCredentials() {
         return users != null || tokens != null || !storedTokens.isEmpty();
+    }
+
+    @Override
+    public boolean hasPasswords() {
+        return users != null;
+    }
+
+    @Override
+    public String restriction() {
+        return restriction.get();
+    }
+
+    @Override
+    public @Nullable Path localTokenFile() {
+        return localToken.file();
     }
 
     @Override

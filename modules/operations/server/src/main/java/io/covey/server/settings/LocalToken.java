@@ -15,11 +15,13 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Authenticates the command line on the node's own host when {@code management.trust-local} is false. Every start
- * generates a new token. Its file is named after the management port, so that a command sends it to no other port, and
+ * Authenticates the command line on the node's own host. Every start generates a new token, because
+ * the node may get its first user or rule at any time.
+ * Its file is named after the management port, so that a command sends it to no other port, and
  * a second node that is started on the same directory by mistake does not overwrite it.
  */
 public final class LocalToken {
@@ -28,12 +30,18 @@ public final class LocalToken {
 
     private static final int RANDOM_BYTES = 32;
 
+    // Not static, because commands use this class too, and need no logging.
+    private final Logger log = LoggerFactory.getLogger("io.covey.server.LocalToken");
     private final Path directory;
+    private final boolean avoidsDisk;
     private volatile byte @Nullable [] token;
     private volatile @Nullable Path written;
+    private volatile @Nullable Path temporaryDirectory;
 
     public LocalToken(Configuration configuration) {
         directory = Path.of(configuration.get(StorageKeys.DIRECTORY));
+        avoidsDisk = configuration.get(StorageKeys.DURABILITY).equals("memory")
+                && !configuration.isSet(StorageKeys.DIRECTORY);
     }
 
     private static String fileName(int port) {
@@ -50,38 +58,58 @@ public final class LocalToken {
     }
 
     /**
-     * Removes the file of a killed process, and writes a new one if it is needed. Call it after the port is bound. A
-     * failure is only logged, since a node with a full disk still has to start.
+     * Writes a new token, and replaces the file of a killed process. Call it after the port is bound. A node that has no
+     * data directory, or cannot write to it, uses a temporary directory. A failure is only logged, since a node with a
+     * full disk still has to start.
      */
-    public void renew(int port, boolean needed) {
-        Path file = directory.resolve(fileName(port));
-        try {
-            if (Files.isDirectory(directory)) {
-                Files.deleteIfExists(file);
-            }
-            if (needed) {
-                write(file);
-            }
-        } catch (IOException failure) {
-            LoggerFactory.getLogger("io.covey.server.LocalToken")
-                    .error(
-                            "cannot replace the local token file; path={} reason={}; covey commands need"
-                                    + " --credentials" + " until the node restarts with a writable storage.directory",
-                            file.toAbsolutePath(),
-                            TextFile.reason(failure));
-        }
-    }
-
-    private void write(Path file) throws IOException {
+    public void renew(int port) {
         byte[] random = new byte[RANDOM_BYTES];
         new SecureRandom().nextBytes(random);
         String text = HexFormat.of().formatHex(random);
         token = text.getBytes(StandardCharsets.US_ASCII);
-        if (!Files.isDirectory(directory)) {
-            Files.createDirectories(directory, permissions("rwx------"));
+        Path file = directory.resolve(fileName(port));
+        try {
+            if (!avoidsDisk || Files.isDirectory(directory)) {
+                write(file, text);
+                return;
+            }
+        } catch (IOException failure) {
+            log.warn(
+                    "cannot write the local token file, using a temporary directory; path={} reason={}",
+                    file.toAbsolutePath(),
+                    TextFile.reason(failure));
         }
-        written = Files.createFile(file, permissions("rw-------"));
-        Files.writeString(file, text + "\n");
+        try {
+            Path temporary = Files.createTempDirectory("covey-token-");
+            temporaryDirectory = temporary;
+            write(temporary.resolve(fileName(port)), text);
+        } catch (IOException failure) {
+            log.error(
+                    "cannot write a local token file; reason={}; covey commands may need --credentials until the node"
+                            + " restarts with a writable storage.directory",
+                    TextFile.reason(failure));
+        }
+    }
+
+    private void write(Path file, String text) throws IOException {
+        Path parent = file.toAbsolutePath().getParent();
+        if (parent != null && !Files.isDirectory(parent)) {
+            Files.createDirectories(parent, permissions("rwx------"));
+        }
+        Files.deleteIfExists(file);
+        Files.createFile(file, permissions("rw-------"));
+        try {
+            Files.writeString(file, text + "\n");
+        } catch (IOException full) {
+            Files.delete(file);
+            throw full;
+        }
+        written = file.toAbsolutePath();
+    }
+
+    /** Returns the absolute path of the token file, or null if there is none. */
+    public @Nullable Path file() {
+        return written;
     }
 
     private static FileAttribute<?>[] permissions(String mode) {
@@ -98,13 +126,16 @@ public final class LocalToken {
     /** Deletes the file when the node stops. */
     public void delete() {
         Path file = written;
+        Path temporary = temporaryDirectory;
         try {
             if (file != null) {
                 Files.deleteIfExists(file);
             }
+            if (temporary != null) {
+                Files.deleteIfExists(temporary);
+            }
         } catch (IOException failure) {
-            LoggerFactory.getLogger("io.covey.server.LocalToken")
-                    .warn("cannot delete the local token file; path={} reason={}", file, TextFile.reason(failure));
+            log.warn("cannot delete the local token file; path={} reason={}", file, TextFile.reason(failure));
         }
     }
 }

@@ -85,12 +85,11 @@ public record ManagementSettings(
     }
 
     private static LocalTrust localTrust(Configuration configuration) {
-        if (!configuration.get(ManagementKeys.TRUST_LOCAL)) {
-            return LocalTrust.UNTRUSTED;
-        }
-        return "default".equals(configuration.source(ManagementKeys.TRUST_LOCAL))
-                ? LocalTrust.DEFAULT
-                : LocalTrust.TRUSTED;
+        return switch (configuration.get(ManagementKeys.TRUST_LOCAL)) {
+            case "true" -> LocalTrust.TRUSTED;
+            case "false" -> LocalTrust.UNTRUSTED;
+            default -> LocalTrust.AUTO;
+        };
     }
 
     /** Returns this machine's host name if it is available without a DNS lookup; otherwise an empty set. */
@@ -137,7 +136,7 @@ public record ManagementSettings(
         String withoutCredentials = metricsOpen ? "health and metrics" : "health";
         return users.hasCredentials() || oidc != null
                 ? withoutCredentials + ", the rest with credentials"
-                : withoutCredentials + " only, until management.users-file or management.tokens-file is set";
+                : withoutCredentials + " only, until there is a management user or an API token";
     }
 
     /** Validates the user and token files. */

@@ -37,12 +37,12 @@ class LocalTokenTest {
 
     @Test
     void everyStartWritesANewTokenThatOnlyTheOwnerCanRead() throws IOException {
-        new LocalToken(configuration).renew(PORT, true);
+        new LocalToken(configuration).renew(PORT);
         byte[] stale = read();
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw----")); // as fsGroup does
         LocalToken token = new LocalToken(configuration);
 
-        token.renew(PORT, true);
+        token.renew(PORT);
 
         assertThat(token.matches(read())).isTrue();
         assertThat(token.matches(stale)).isFalse();
@@ -53,28 +53,23 @@ class LocalTokenTest {
     }
 
     @Test
-    void aNodeThatTrustsLocalRequestsRemovesAStaleToken() {
-        new LocalToken(configuration).renew(PORT, true);
+    void anUnwritableDirectoryIsReplacedByAPrivateTemporaryOne() throws IOException {
+        Files.writeString(data, "not a directory");
         LocalToken token = new LocalToken(configuration);
 
-        token.renew(PORT, false);
+        token.renew(PORT);
 
-        assertThat(file).doesNotExist();
-        assertThat(token.matches(new byte[0])).isFalse();
-    }
-
-    @Test
-    void anUnwritableDirectoryDoesNotPreventTheStart() throws IOException {
-        Files.writeString(data, "not a directory");
-
-        new LocalToken(configuration).renew(PORT, true);
-
-        assertThat(LocalToken.find(configuration, PORT)).isNull();
+        file = token.file();
+        assertThat(token.matches(read())).isTrue();
+        assertThat(Files.getPosixFilePermissions(file.getParent()))
+                .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+        token.delete();
+        assertThat(file.getParent()).doesNotExist();
     }
 
     @Test
     void commandsFindTheFileThatTheNodeWrote() {
-        new LocalToken(configuration).renew(PORT, true);
+        new LocalToken(configuration).renew(PORT);
 
         assertThat(ManagementEndpoint.tokenFile(configuration, PORT)).isEqualTo(file);
     }

@@ -72,7 +72,7 @@ class ConsoleTest {
                         "listeners.secure.port=0",
                         "listeners.secure.certificate-file=" + authority.file("server.crt"),
                         "listeners.secure.key-file=" + authority.file("server.key")));
-        browser = DashboardBrowser.open(cluster.node(0).managementPort(), "en-US");
+        browser = DashboardBrowser.open(cluster.node(0), "en-US");
     }
 
     @AfterAll

@@ -75,7 +75,7 @@ class DashboardOverviewTest {
         assertThat(CoveyCommand.run(
                         0, "", List.of("status", "--management", "http://127.0.0.1:" + node.managementPort())))
                 .containsPattern("mqtt.connections +value +node1, node2 \\| node3\n$");
-        try (DashboardBrowser browser = DashboardBrowser.open(node.managementPort(), "en-US")) {
+        try (DashboardBrowser browser = DashboardBrowser.open(node, "en-US")) {
             browser.go("overview");
             browser.awaitText("mqtt.connections (node1, node2 ≠ node3)");
             browser.awaitText("2 clients: wrong user name or password");

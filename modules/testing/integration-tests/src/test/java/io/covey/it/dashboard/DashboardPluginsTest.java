@@ -33,7 +33,7 @@ class DashboardPluginsTest {
         ExternalTools.require("chromium", "chromedriver");
         buildDocumentedPlugin();
         try (ClusterProcesses cluster = ClusterProcesses.start(2, this::settings);
-                DashboardBrowser browser = DashboardBrowser.open(cluster.node(0).managementPort(), "en-US")) {
+                DashboardBrowser browser = DashboardBrowser.open(cluster.node(0), "en-US")) {
             browser.go("overview");
             browser.awaitText("The plugin extra is missing on some nodes");
             assertThat(browser.find("table[aria-label=Plugins]").getText())

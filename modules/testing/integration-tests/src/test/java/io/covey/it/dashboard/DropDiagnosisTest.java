@@ -55,7 +55,7 @@ class DropDiagnosisTest {
         reader = connect(0, Mqtt.V5, "reader").subscribe("plant/#", 1).subscribe("$share/g/jobs", 1);
         pump = connect(1, Mqtt.V311, "pump-7");
         pump.publish("plant/7/state", "{\"temp\": 300}", 1);
-        browser = DashboardBrowser.open(cluster.node(0).managementPort(), "en-US");
+        browser = DashboardBrowser.open(cluster.node(0), "en-US");
     }
 
     private static Wire connect(int node, Mqtt version, String id) throws Exception {

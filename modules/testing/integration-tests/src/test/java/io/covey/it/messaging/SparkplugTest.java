@@ -88,7 +88,7 @@ class SparkplugTest {
     }
 
     private static void assertDecoded(NodeProcess node) throws Exception {
-        try (DashboardBrowser browser = DashboardBrowser.open(node.managementPort(), "en-US")) {
+        try (DashboardBrowser browser = DashboardBrowser.open(node, "en-US")) {
             browser.go("topics?topic=" + CERTIFICATES + DEVICE_BIRTH);
             browser.awaitText("\"births\": 2,");
             assertThat(browser.find(".diff").getText())

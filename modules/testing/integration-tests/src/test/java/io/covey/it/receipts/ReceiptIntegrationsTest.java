@@ -144,7 +144,7 @@ class ReceiptIntegrationsTest {
         ExternalTools.require("chromium", "chromedriver");
         ReceiptNode node = start(List.of("schemas.replies.type=cbor", "schemas.replies.topics=reply"));
         Wire device = node.connect("device", "pump").subscribe("cmd/pump", 1);
-        try (DashboardBrowser browser = DashboardBrowser.open(node.process.managementPort(), "en-US")) {
+        try (DashboardBrowser browser = DashboardBrowser.open(node.process, "en-US")) {
             browser.go("client?id=pump");
             browser.named("Send a command").click();
             browser.type("Command payload", "stop");

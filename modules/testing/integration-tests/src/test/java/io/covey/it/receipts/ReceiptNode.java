@@ -89,8 +89,8 @@ final class ReceiptNode {
 
     /** Like {@link #await(String, String...)}, on any node. */
     static CompletableFuture<String> await(NodeProcess process, String json, String... headers) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(
-                        URI.create("http://127.0.0.1:" + process.managementPort() + "/api/v1/publish/wait"))
+        HttpRequest.Builder request = process.authorized(HttpRequest.newBuilder(
+                        URI.create("http://127.0.0.1:" + process.managementPort() + "/api/v1/publish/wait")))
                 .header("Content-Type", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofString(json.replace('\'', '"')));
         return HTTP.sendAsync(

@@ -405,7 +405,8 @@ final class OutcomesFixture {
     private static <T> HttpResponse<T> download(NodeProcess node, HttpResponse.BodyHandler<T> body)
             throws IOException, InterruptedException {
         URI backup = URI.create("http://127.0.0.1:" + node.managementPort() + "/api/v1/backup");
-        return HttpClient.newHttpClient().send(HttpRequest.newBuilder(backup).build(), body);
+        return HttpClient.newHttpClient()
+                .send(node.authorized(HttpRequest.newBuilder(backup)).build(), body);
     }
 
     private void declare(String group, String filter) {

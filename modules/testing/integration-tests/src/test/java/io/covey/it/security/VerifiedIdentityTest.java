@@ -128,8 +128,8 @@ class VerifiedIdentityTest {
         node.awaitReady();
         assertThat(node.put("/api/v1/users/stored", "{\"password\": \"secret\", \"attributes\": {\"site\": \"oslo\"}}"))
                 .contains("\"stored\" : true");
-        HttpRequest trace = HttpRequest.newBuilder(
-                        URI.create("http://127.0.0.1:" + ports[1] + "/api/v1/trace?seconds=600"))
+        HttpRequest trace = node.authorized(HttpRequest.newBuilder(
+                        URI.create("http://127.0.0.1:" + ports[1] + "/api/v1/trace?seconds=600")))
                 .build();
         var unused = HttpClient.newHttpClient()
                 .sendAsync(trace, HttpResponse.BodyHandlers.ofLines())

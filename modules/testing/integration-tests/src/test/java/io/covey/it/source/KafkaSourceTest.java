@@ -495,7 +495,7 @@ class KafkaSourceTest {
         ExternalTools.require("chromium", "chromedriver");
         SourceTopic topic = topic("form", 1);
         topic.send(null, "without a key");
-        try (DashboardBrowser browser = DashboardBrowser.open(node.managementPort(), "en-US")) {
+        try (DashboardBrowser browser = DashboardBrowser.open(node, "en-US")) {
             browser.go("sources");
             browser.named("Add a source").click();
             browser.type("Name", "form");

@@ -277,7 +277,7 @@ class TenantsTest {
         OpenApiDocument document = new OpenApiDocument(node.get("/api/v1/openapi.json"));
         assertThat(document.violations("GET", "/api/v1/tenants", 200, node.get("/api/v1/tenants")))
                 .isEmpty();
-        try (DashboardBrowser browser = DashboardBrowser.open(node.managementPort(), "en-US")) {
+        try (DashboardBrowser browser = DashboardBrowser.open(node, "en-US")) {
             browser.go("overview");
             browser.awaitText("The tenant Small_Co has reached a quota");
             browser.go("tenants?contains=small");

@@ -1,4 +1,4 @@
-// Keeps a single sign-on session alive. Its tokens are in cookies that scripts cannot read.
+// Renews a single sign-on session, and signs out of any session. The tokens are in cookies that scripts cannot read.
 const UNAUTHORIZED = 401;
 const FORBIDDEN = 403;
 const REQUEST = {method: 'POST', headers: {'x-covey-dashboard': '1'}};
