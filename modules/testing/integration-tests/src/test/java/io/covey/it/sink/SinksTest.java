@@ -92,7 +92,8 @@ class SinksTest {
         pump.publish("in/first", "{\"to\":\"#\",\"t\":82}", 1).publish("in/first", "not JSON", 2);
         subscriber.receive("out/pump", "{\"to\":\"#\",\"t\":82}");
         subscriber.receive("out/pump", "not JSON");
-        awaitLog(node, "cannot publish to 'in/#'");
+        awaitLog(node, "sink moved a row to its dead-letter queue; sink=pong");
+        assertThat(node.get("/api/v1/sinks/pong/dead-letters")).contains("cannot publish to 'in/#'");
         awaitLog(node, "rule failed on a message, which becomes a dead letter; sink=pong");
         connect(node, "late").subscribe("in/#", 1).receive("in/again", "{\"to\":\"again\",\"t\":181}");
 
