@@ -283,11 +283,17 @@ public final class ModelBucket {
         if (old == null && sessions.size() >= limits.sessionsMax()) {
             return new Result.QuotaExceeded(QuotaReason.SESSIONS);
         }
-        if (old != null
+        boolean foreign = old != null
                 && open.user() != null
                 && !old.user.isEmpty()
                 && !old.user.equals(open.user())
-                && old.endsAt() > now) {
+                && old.endsAt() > now;
+        if (foreign
+                && (old.owner != null
+                        || old.will != null
+                        || !old.subscriptions.isEmpty()
+                        || old.messages() > 0
+                        || !old.receipts.isEmpty())) {
             return new Result.BoundToOtherUser();
         }
         if (old != null && old.owner != null && open.ticket() == 0 && !old.owner.equals(open.owner())) {
@@ -311,7 +317,7 @@ public final class ModelBucket {
         } else if (old != null && old.willDue <= now) {
             publishWill(old);
         }
-        if (sessions.containsKey(open.clientId()) && open.cleanStart()) {
+        if (sessions.containsKey(open.clientId()) && (open.cleanStart() || foreign)) {
             end(old);
         }
         Session session = sessions.get(open.clientId());
@@ -732,6 +738,8 @@ public final class ModelBucket {
                         (int) (session.handed() + session.messages() - session.queue.size()),
                         session.droppedByLimit,
                         session.droppedByExpiry),
-                session.receipts.size()));
+                session.receipts.size(),
+                false,
+                session.user.isEmpty() ? null : session.user));
     }
 }

@@ -4,12 +4,14 @@ import io.covey.bucket.chunk.SpilledEntry;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.MaintenanceCommand;
+import io.covey.bucket.command.OwnerCommand;
 import io.covey.bucket.command.RankedQuery;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionFilter;
 import io.covey.bucket.command.SessionSelection;
 import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.model.QueueLimits;
+import io.covey.bucket.model.SharedPolicy;
 import io.covey.bucket.model.Will;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
@@ -109,6 +111,43 @@ public final class RandomCommands {
             case 0, 1 -> new Command.CompleteTakeover(clientId, epoch);
             case 2 -> new Command.ReadNodes();
             default -> new Command.DescribeSession(clientId);
+        };
+    }
+
+    /** Draws a command that changes the owner of a session or a group, which the model does not know. */
+    public Command ownerChange(ShardAddress sender) {
+        String clientId = CLIENTS[random.nextInt(CLIENTS.length)];
+        String user = random.nextBoolean() ? "ann" : "bob";
+        return switch (random.nextInt(3)) {
+            case 0 ->
+                new OwnerCommand.BindSession(clientId, random.nextInt(4) == 0 ? Command.OpenSession.ANONYMOUS : user);
+            case 1 ->
+                new Command.OpenSession(
+                        clientId,
+                        sender,
+                        false,
+                        20,
+                        2,
+                        null,
+                        Command.OpenSession.IMMEDIATE,
+                        QueueLimits.BUCKET_DEFAULTS,
+                        "$attribute/7",
+                        null,
+                        List.of(user));
+            default ->
+                new SharedCommand.Join(
+                        "$share/owned/a",
+                        clientId,
+                        1,
+                        1,
+                        sender,
+                        random.nextBoolean(),
+                        QoS.AT_LEAST_ONCE,
+                        4,
+                        -1,
+                        SharedPolicy.ROUND_ROBIN,
+                        SharedCommand.Join.ANY_SIZE,
+                        new OwnerCommand.Claim(List.of(user), random.nextInt(4) == 0));
         };
     }
 

@@ -160,6 +160,9 @@ class ReplicaTest {
         if (format >= FormatVersion.PREPARED_SESSIONS && random.nextInt(10) == 0) {
             list.add(commands.prepare());
         }
+        if (format >= FormatVersion.OWNERS && random.nextInt(10) == 0) {
+            list.add(commands.ownerChange(commands.shard()));
+        }
         if (format >= FormatVersion.OUTBOX_MOVES && random.nextInt(10) == 0) {
             list.add(commands.move(now, replicas.get(0).bucket.state().outbox().lastNumber()));
         }
@@ -221,7 +224,7 @@ class ReplicaTest {
         model.begin(batch.timeMillis());
         batch.commands().stream()
                 .filter(command -> !(command instanceof Command.SharedBase || command instanceof MaintenanceCommand))
-                .filter(command -> !(command instanceof Command.PrepareSession))
+                .filter(command -> !(command instanceof Command.PrepareSession || command instanceof Command.OwnerBase))
                 .forEach(model::apply);
     }
 

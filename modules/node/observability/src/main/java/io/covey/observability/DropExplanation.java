@@ -127,6 +127,7 @@ record DropExplanation(String reason, String limit, long value, String remedy) {
             case REJECTED_BY_TENANT ->
                 withoutLimit(reason, "Their tenant has reached a quota, or is deleted; see `covey tenants`");
             case WILL_DENIED -> withoutLimit(reason, "Allow the will's topic in the ACL");
+            case DELAYED_DENIED -> withoutLimit(reason, "They were delayed, and the ACL no longer allows their topic");
             case TOPIC_TOO_LONG -> withoutLimit(reason, "Shorten the client id or the topic");
             case INVALID ->
                 withoutLimit(reason, "They are invalid, or their tenant is deleted; see `covey validations`");

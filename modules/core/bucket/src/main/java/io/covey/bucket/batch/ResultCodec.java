@@ -35,6 +35,7 @@ public final class ResultCodec {
     private static final int SESSION_PRESENT = 1;
     private static final int WITH_PARKED = 2;
     private static final int PREPARED = 4;
+    private static final int WITH_USER = 8;
 
     private ResultCodec() {}
 
@@ -551,7 +552,12 @@ public final class ResultCodec {
 
     private static ByteWriter writeDescribed(ByteWriter out, Result.SessionDescribed described) {
         Result.SessionDescription session = described.session();
-        out.u8(session == null ? 0 : SESSION_PRESENT | (session.prepared() ? PREPARED : 0));
+        out.u8(
+                session == null
+                        ? 0
+                        : SESSION_PRESENT
+                                | (session.prepared() ? PREPARED : 0)
+                                | (session.user() == null ? 0 : WITH_USER));
         if (session == null) {
             return out;
         }
@@ -567,7 +573,7 @@ public final class ResultCodec {
                 .varLong(queue.droppedByLimit())
                 .varLong(queue.droppedByExpiry())
                 .varInt(session.receivedUnreleased());
-        return out;
+        return session.user() == null ? out : out.string(session.user());
     }
 
     private static Result readDescribed(ByteReader in) {
@@ -585,6 +591,7 @@ public final class ResultCodec {
                 new Result.QueueStatistics(
                         in.varInt(), in.varLong(), in.i64(), in.varInt(), in.varLong(), in.varLong()),
                 in.varInt(),
-                (flags & PREPARED) != 0));
+                (flags & PREPARED) != 0,
+                (flags & WITH_USER) == 0 ? null : in.string()));
     }
 }

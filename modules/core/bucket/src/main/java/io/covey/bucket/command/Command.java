@@ -92,6 +92,8 @@ public sealed interface Command {
      * @param user the authenticated user to bind the session to, or {@link #ANONYMOUS}. Null disables binding: any
      *     client may open the session, and an existing binding is removed
      * @param client null unless something selects client events
+     * @param aliases other names that the client has proved. A session that is bound to one passes to {@code user}.
+     *     Any needs {@link FormatVersion#OWNERS}
      */
     record OpenSession(
             String clientId,
@@ -103,7 +105,8 @@ public sealed interface Command {
             long ticket,
             QueueLimits queue,
             @Nullable String user,
-            @Nullable ClientDetails client)
+            @Nullable ClientDetails client,
+            List<String> aliases)
             implements Command {
         /**
          * The {@code user} of a client without an authenticated user. It cannot open a bound session and binds none.
@@ -117,6 +120,32 @@ public sealed interface Command {
          * formats 1 and 2 are read with this value.
          */
         public static final long IMMEDIATE = -1;
+
+        /** Creates a command without aliases. */
+        public OpenSession(
+                String clientId,
+                ShardAddress owner,
+                boolean cleanStart,
+                long expirySeconds,
+                int receiveMaximum,
+                @Nullable Will will,
+                long ticket,
+                QueueLimits queue,
+                @Nullable String user,
+                @Nullable ClientDetails client) {
+            this(
+                    clientId,
+                    owner,
+                    cleanStart,
+                    expirySeconds,
+                    receiveMaximum,
+                    will,
+                    ticket,
+                    queue,
+                    user,
+                    client,
+                    List.of());
+        }
 
         /** Creates a command without the details for client events. */
         public OpenSession(
@@ -168,13 +197,26 @@ public sealed interface Command {
             return BYTES
                     + (will == null ? 0 : will.bytes())
                     + (user == null ? 0 : 2L * user.length())
+                    + (aliases.isEmpty()
+                            ? 0
+                            : 2L * aliases.stream().mapToLong(String::length).sum())
                     + (client == null ? 0 : client.bytes());
         }
 
         /** Returns a copy of this command with the given ticket, for the retry of the same CONNECT. */
         public OpenSession withTicket(long ticket) {
             return new OpenSession(
-                    clientId, owner, cleanStart, expirySeconds, receiveMaximum, will, ticket, queue, user, client);
+                    clientId,
+                    owner,
+                    cleanStart,
+                    expirySeconds,
+                    receiveMaximum,
+                    will,
+                    ticket,
+                    queue,
+                    user,
+                    client,
+                    aliases);
         }
 
         @Override
@@ -183,7 +225,15 @@ public sealed interface Command {
         }
 
         @Override
+        public int formatMin() {
+            return aliases.isEmpty() ? FormatVersion.OLDEST : FormatVersion.OWNERS;
+        }
+
+        @Override
         public int tag() {
+            if (!aliases.isEmpty()) {
+                return CommandType.OPEN_WITH_ALIASES_TAG;
+            }
             if (client != null) {
                 return CommandType.OPEN_WITH_CLIENT_TAG;
             }
@@ -204,19 +254,26 @@ public sealed interface Command {
             if (tag() != type().tag()) {
                 queue.write(out);
             }
-            if (client != null) {
+            if (client != null || !aliases.isEmpty()) {
                 out.bool(user != null);
             }
             if (user != null) {
                 out.string(user);
             }
+            if (!aliases.isEmpty()) {
+                out.bool(client != null);
+            }
             if (client != null) {
                 client.write(out);
+            }
+            if (!aliases.isEmpty()) {
+                ListCodec.write(aliases, ByteWriter::string, out);
             }
         }
 
         static OpenSession read(ByteReader in, int tag, int format) {
             boolean withClient = tag == CommandType.OPEN_WITH_CLIENT_TAG;
+            boolean withAliases = tag == CommandType.OPEN_WITH_ALIASES_TAG;
             return new OpenSession(
                     in.string(),
                     ShardAddress.read(in),
@@ -226,8 +283,11 @@ public sealed interface Command {
                     in.bool() ? Will.read(in) : null,
                     format < 3 ? IMMEDIATE : in.i64(),
                     tag == CommandType.OPEN_SESSION.tag() ? QueueLimits.BUCKET_DEFAULTS : QueueLimits.read(in),
-                    tag == CommandType.OPEN_WITH_USER_TAG || (withClient && in.bool()) ? in.string() : null,
-                    withClient ? ClientDetails.read(in) : null);
+                    tag == CommandType.OPEN_WITH_USER_TAG || ((withClient || withAliases) && in.bool())
+                            ? in.string()
+                            : null,
+                    withClient || (withAliases && in.bool()) ? ClientDetails.read(in) : null,
+                    withAliases ? ListCodec.read(in, ByteReader::string) : List.of());
         }
     }
 
@@ -365,6 +425,9 @@ public sealed interface Command {
 
     /** The extension point for {@link SharedCommand}, which is declared in its own file. */
     non-sealed interface SharedBase extends Command {}
+
+    /** The extension point for {@link OwnerCommand}, which is declared in its own file. */
+    non-sealed interface OwnerBase extends Command {}
 
     /** The extension point for {@link MaintenanceCommand}, which is declared in its own file. */
     non-sealed interface MaintenanceBase extends Command {}

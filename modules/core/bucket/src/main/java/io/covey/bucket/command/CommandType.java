@@ -68,6 +68,7 @@ public enum CommandType {
     UNDECLARE_GROUP(80),
     STORE_DEAD_LETTER(81),
     REPLAY_DEAD_LETTERS(82),
+    CHECK_CLAIM(83),
     EVICT_MESSAGES(96),
     ENFORCE_LIMITS(97),
     LIST_SESSIONS(98),
@@ -90,6 +91,7 @@ public enum CommandType {
     START_MOVE(122),
     APPEND_MOVED(123),
     FINISH_MOVE(124),
+    BIND_SESSION(125),
     DELETE_TENANT(118);
 
     /** The tag of an {@link #OPEN_SESSION} command that also carries queue limits. */
@@ -101,6 +103,9 @@ public enum CommandType {
     /** The tag of an {@link #OPEN_SESSION} command that also carries queue limits, an optional user and the client. */
     public static final int OPEN_WITH_CLIENT_TAG = 28;
 
+    /** The tag of an {@link #OPEN_SESSION} command that also carries queue limits, an optional user and client, and aliases. */
+    public static final int OPEN_WITH_ALIASES_TAG = 35;
+
     /** The tag of a {@link #CLOSE_SESSION} command that also carries a reason. */
     public static final int CLOSE_WITH_REASON_TAG = 29;
 
@@ -109,6 +114,9 @@ public enum CommandType {
 
     /** The tag of a {@link #JOIN} command that also carries a policy and a packet size. */
     public static final int JOIN_WITH_POLICY_TAG = 72;
+
+    /** The tag of a {@link #JOIN} command that also carries a policy, a packet size and a claim. */
+    public static final int JOIN_WITH_CLAIM_TAG = 84;
 
     /** The tag of a {@link #TRANSFER_TO_SESSION} command of an ordered group. */
     public static final int ORDERED_TRANSFER_TAG = 73;
@@ -134,9 +142,11 @@ public enum CommandType {
         register(OPEN_WITH_QUEUE_LIMITS_TAG, OPEN_SESSION);
         register(OPEN_WITH_USER_TAG, OPEN_SESSION);
         register(OPEN_WITH_CLIENT_TAG, OPEN_SESSION);
+        register(OPEN_WITH_ALIASES_TAG, OPEN_SESSION);
         register(CLOSE_WITH_REASON_TAG, CLOSE_SESSION);
         register(SUBSCRIBE_WITH_COPIES_TAG, SUBSCRIBE);
         register(JOIN_WITH_POLICY_TAG, JOIN);
+        register(JOIN_WITH_CLAIM_TAG, JOIN);
         register(STORE_AT_QUOTA_TAG, STORE_RETAINED);
         register(STORE_OR_DELETE_TAG, STORE_RETAINED);
         register(PURGE_AND_RESTAMP_TAG, PURGE_TENANT_LETTERS);
@@ -229,6 +239,7 @@ public enum CommandType {
             case CANCEL_MATCHING_DELAYED -> DelayedCommand.CancelMatching.read(in);
             case JOIN -> SharedCommand.Join.read(in, tag);
             case LEAVE -> SharedCommand.Leave.read(in);
+            case CHECK_CLAIM -> OwnerCommand.CheckClaim.read(in);
             case MEMBER_OFFLINE -> SharedCommand.MemberOffline.read(in);
             case REPORT_PROGRESS -> SharedCommand.ReportProgress.read(in, tag);
             case SETTLE_OFFERS -> SharedCommand.SettleOffers.read(in);
@@ -265,6 +276,7 @@ public enum CommandType {
             case START_MOVE -> MaintenanceCommand.StartMove.read(in);
             case APPEND_MOVED -> MaintenanceCommand.AppendMoved.read(in);
             case FINISH_MOVE -> MaintenanceCommand.FinishMove.read(in);
+            case BIND_SESSION -> OwnerCommand.BindSession.read(in);
             case DELETE_TENANT -> MaintenanceCommand.DeleteTenant.read(in);
         };
     }

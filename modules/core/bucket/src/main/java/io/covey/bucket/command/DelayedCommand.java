@@ -2,6 +2,7 @@ package io.covey.bucket.command;
 
 import io.covey.bucket.model.DelayedKey;
 import io.covey.bucket.model.DelayedMessage;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import java.util.List;
@@ -26,6 +27,11 @@ public sealed interface DelayedCommand extends Command.DelayedBase {
         @Override
         public CommandType type() {
             return CommandType.STORE_DELAYED;
+        }
+
+        @Override
+        public int formatMin() {
+            return delayed.subject().isEmpty() ? FormatVersion.OLDEST : FormatVersion.DELAYED_SUBJECTS;
         }
 
         @Override

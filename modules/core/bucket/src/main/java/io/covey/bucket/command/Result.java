@@ -44,8 +44,8 @@ public sealed interface Result {
     }
 
     /**
-     * The bucket rejected a {@link Command.OpenSession} and changed nothing, because the session is bound to another
-     * user.
+     * The bucket rejected a {@link Command.OpenSession} or a {@link SharedCommand.Join} and changed nothing, because the
+     * session or the group belongs to another user.
      */
     record BoundToOtherUser() implements Result {
         @Override
@@ -825,6 +825,7 @@ public sealed interface Result {
      *
      * @param receivedUnreleased how many incoming QoS 2 messages wait for PUBREL
      * @param prepared whether the session was created in advance and has never had a connection
+     * @param user the only user who may open the session; null if any may, and before {@code FormatVersion.OWNERS}
      */
     record SessionDescription(
             String clientId,
@@ -835,8 +836,9 @@ public sealed interface Result {
             List<Subscription> subscriptions,
             QueueStatistics queue,
             int receivedUnreleased,
-            boolean prepared) {
-        /** Describes a session that has had a connection. */
+            boolean prepared,
+            @Nullable String user) {
+        /** Describes an unbound session that has had a connection. */
         public SessionDescription(
                 String clientId,
                 long epoch,
@@ -855,7 +857,8 @@ public sealed interface Result {
                     subscriptions,
                     queue,
                     receivedUnreleased,
-                    false);
+                    false,
+                    null);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.covey.bucket.command;
 
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.SharedPolicy;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -21,7 +22,8 @@ public sealed interface SharedCommand extends Command.SharedBase {
 
     /**
      * Adds a connected client to the group after it subscribes or resumes its session. Returns {@link Result.Done}, or
-     * {@link Result.QuotaExceeded} if a new member would exceed a quota.
+     * {@link Result.QuotaExceeded} if a new member would exceed a quota, or {@link Result.BoundToOtherUser} if its claim
+     * does not suffice.
      *
      * @param incarnation the id of the client's session
      * @param epoch the epoch of the client's connection; the command is ignored after a join with a higher epoch
@@ -31,6 +33,7 @@ public sealed interface SharedCommand extends Command.SharedBase {
      * @param completed how many of the group's messages the session has completed ({@link Result.ShareProgress}), or -1
      *     if unknown
      * @param packetBytesMax the client's Maximum Packet Size, or {@link #ANY_SIZE}
+     * @param claim null before {@link FormatVersion#OWNERS}
      */
     record Join(
             String filter,
@@ -43,10 +46,39 @@ public sealed interface SharedCommand extends Command.SharedBase {
             int window,
             long completed,
             SharedPolicy policy,
-            int packetBytesMax)
+            int packetBytesMax,
+            OwnerCommand.@Nullable Claim claim)
             implements SharedCommand {
         /** The packet size of a member that accepts every message. */
         public static final int ANY_SIZE = 0;
+
+        /** Joins a group regardless of its owner, and without becoming its owner. */
+        public Join(
+                String filter,
+                String clientId,
+                long incarnation,
+                long epoch,
+                ShardAddress shard,
+                boolean durable,
+                QoS qos,
+                int window,
+                long completed,
+                SharedPolicy policy,
+                int packetBytesMax) {
+            this(
+                    filter,
+                    clientId,
+                    incarnation,
+                    epoch,
+                    shard,
+                    durable,
+                    qos,
+                    window,
+                    completed,
+                    policy,
+                    packetBytesMax,
+                    null);
+        }
 
         /** Joins a round-robin group as a member that accepts every message. */
         public Join(
@@ -75,7 +107,7 @@ public sealed interface SharedCommand extends Command.SharedBase {
 
         /** Returns whether the command has fields that releases without strategies do not know. */
         public boolean hasPolicy() {
-            return !policy.equals(SharedPolicy.ROUND_ROBIN) || packetBytesMax != ANY_SIZE;
+            return !policy.equals(SharedPolicy.ROUND_ROBIN) || packetBytesMax != ANY_SIZE || claim != null;
         }
 
         /** Validates the filter up front, because a bucket must not throw in the middle of a batch. */
@@ -96,7 +128,15 @@ public sealed interface SharedCommand extends Command.SharedBase {
         }
 
         @Override
+        public int formatMin() {
+            return claim == null ? FormatVersion.OLDEST : FormatVersion.OWNERS;
+        }
+
+        @Override
         public int tag() {
+            if (claim != null) {
+                return CommandType.JOIN_WITH_CLAIM_TAG;
+            }
             return hasPolicy() ? CommandType.JOIN_WITH_POLICY_TAG : type().tag();
         }
 
@@ -108,10 +148,13 @@ public sealed interface SharedCommand extends Command.SharedBase {
                 policy.write(out);
                 out.varInt(packetBytesMax);
             }
+            if (claim != null) {
+                claim.write(out);
+            }
         }
 
         static Join read(ByteReader in, int tag) {
-            boolean hasPolicy = tag == CommandType.JOIN_WITH_POLICY_TAG;
+            boolean hasPolicy = tag != CommandType.JOIN.tag();
             String filter = in.string();
             String clientId = in.string();
             long incarnation = in.varLong();
@@ -129,7 +172,8 @@ public sealed interface SharedCommand extends Command.SharedBase {
                     in.varInt(),
                     in.i64(),
                     hasPolicy ? SharedPolicy.read(in) : SharedPolicy.ROUND_ROBIN,
-                    hasPolicy ? in.varInt() : ANY_SIZE);
+                    hasPolicy ? in.varInt() : ANY_SIZE,
+                    tag == CommandType.JOIN_WITH_CLAIM_TAG ? OwnerCommand.Claim.read(in) : null);
         }
     }
 

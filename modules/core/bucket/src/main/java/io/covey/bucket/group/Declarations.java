@@ -6,6 +6,7 @@ import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.GroupDeadLetter;
 import io.covey.bucket.command.LoanTag;
+import io.covey.bucket.command.OwnerCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.deduplication.DeduplicationTable;
 import io.covey.bucket.memory.RefCountedMessage;
@@ -49,6 +50,11 @@ public final class Declarations {
             }
             group = new Group(filter, groups.context, null);
             groups.add(group);
+            if (groups.context.memory().hasFormat(FormatVersion.OWNERS)) {
+                group.setOwners(
+                        OwnerCommand.Claim
+                                .OPERATOR); // or any reader could take the backlog before the first worker starts
+            }
         }
         group.spreadAfter = declare.spreadAfter();
         group.queue.setDeclaration(declare.declaration());

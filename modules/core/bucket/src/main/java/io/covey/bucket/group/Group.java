@@ -1,5 +1,6 @@
 package io.covey.bucket.group;
 
+import io.covey.bucket.command.OwnerCommand;
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.FormatVersion;
@@ -15,6 +16,7 @@ import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.routing.ShardAddress;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +43,9 @@ final class Group implements GroupHome {
 
     /** Whether the bucket has a route for this group. */
     boolean routed;
+
+    /** The user and the roles of the first member. Empty until a member joins with a claim. */
+    private List<String> owners = List.of();
 
     private int appendedSinceTick;
     private int receivers;
@@ -81,6 +86,30 @@ final class Group implements GroupHome {
     @Nullable
     Membership member(String clientId) {
         return members.get(clientId);
+    }
+
+    /** Returns whether a session may join: it is a member already, has a grant, or shares a principal with the owner. */
+    boolean admits(String clientId, long incarnation, OwnerCommand.Claim claim) {
+        Membership member = members.get(clientId);
+        return claim.granted()
+                || owners.isEmpty()
+                || (member != null && member.incarnation() == incarnation)
+                || !Collections.disjoint(owners, claim.principals());
+    }
+
+    /**
+     * Makes these principals the owner if the group has none. The owning user also updates its roles. Those of other members
+     * never count, or an administrator who joins would open the group to all who share a role with it.
+     */
+    void claim(List<String> principals) {
+        if (owners.isEmpty() || (!principals.isEmpty() && owners.get(0).equals(principals.get(0)))) {
+            setOwners(principals);
+        }
+    }
+
+    void setOwners(List<String> principals) {
+        context.memory().add(OwnerCommand.Claim.bytesOf(principals) - OwnerCommand.Claim.bytesOf(owners));
+        owners = principals;
     }
 
     /** Adds or replaces a member. */
@@ -189,6 +218,9 @@ final class Group implements GroupHome {
         if (spread != null) {
             spread.write(out);
         }
+        if (snapshot.format() >= FormatVersion.OWNERS) {
+            ListCodec.write(owners, ByteWriter::string, out);
+        }
     }
 
     static Group read(QueueDecoder snapshot, GroupContext context) {
@@ -199,6 +231,9 @@ final class Group implements GroupHome {
         ListCodec.read(in, Membership::read).forEach(group::put);
         group.queue.read(snapshot);
         group.spread = in.bool() ? GroupSpread.read(in, group.queue, context) : null;
+        if (snapshot.format() >= FormatVersion.OWNERS) {
+            group.setOwners(ListCodec.read(in, ByteReader::string));
+        }
         return group;
     }
 }

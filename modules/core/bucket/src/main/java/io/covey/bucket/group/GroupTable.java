@@ -1,6 +1,7 @@
 package io.covey.bucket.group;
 
 import io.covey.bucket.command.GroupCommand;
+import io.covey.bucket.command.OwnerCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.deduplication.DeduplicationTable;
@@ -111,6 +112,10 @@ public final class GroupTable {
     }
 
     /** Applies a change of membership, or returns messages to a group. */
+    public Result check(OwnerCommand.CheckClaim check) {
+        return current.check(check);
+    }
+
     public Result apply(SharedCommand command, long nowMillis) {
         Result result = legacy.apply(command, nowMillis);
         if (result != null) {

@@ -5,6 +5,7 @@ import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.GroupUpdate;
 import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.OutboxEffect;
+import io.covey.bucket.command.OwnerCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.deduplication.DeduplicationTable;
@@ -147,6 +148,10 @@ public final class Groups {
      */
     public Result join(SharedCommand.Join join) {
         Group group = homes.get(join.filter());
+        OwnerCommand.Claim claim = join.claim();
+        if (group != null && claim != null && !group.admits(join.clientId(), join.incarnation(), claim)) {
+            return new Result.BoundToOtherUser();
+        }
         Membership present = group == null ? null : group.member(join.clientId());
         long bytes = GroupQueue.baseBytes(join.filter()) + 2L * join.clientId().length();
         QuotaReason quotaReason = present == null ? context.memory().checkSessionQuota(bytes) : null;
@@ -171,11 +176,21 @@ public final class Groups {
             if (!group.isDeclared()) {
                 group.queue.setPolicy(join.policy());
             }
+            if (claim != null) {
+                group.claim(claim.principals());
+            }
             group.put(new Membership(
                     join.clientId(), join.incarnation(), join.epoch(), join.shard(), join.durable(), join.qos()));
             updateRoute(group);
         }
         return isDeletingParts(group) ? EmptyResults.FENCED : EmptyResults.DONE;
+    }
+
+    Result check(OwnerCommand.CheckClaim check) {
+        Group group = homes.get(check.filter());
+        return group == null || group.admits(check.clientId(), check.incarnation(), check.claim())
+                ? EmptyResults.DONE
+                : new Result.BoundToOtherUser();
     }
 
     boolean isDeletingParts(Group group) {
@@ -275,6 +290,7 @@ public final class Groups {
         clearIfAbandoned(group);
         if (group.isEmpty()) {
             group.queue.delete();
+            group.setOwners(List.of());
             homes.remove(group.filter());
         }
     }

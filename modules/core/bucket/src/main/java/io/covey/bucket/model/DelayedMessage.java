@@ -9,9 +9,19 @@ import io.covey.protocol.Message;
  *
  * @param identity the result of {@link io.covey.protocol.Identity#encode}
  * @param message has the target topic
+ * @param subject the authenticator's description of the client; empty if no ACL applies to it, and before
+ *     {@link FormatVersion#DELAYED_SUBJECTS}
  */
-public record DelayedMessage(String clientId, String identity, String peerAddress, Message message) {
+public record DelayedMessage(String clientId, String identity, String peerAddress, Message message, String subject) {
     private static final int OWN_BYTES = 192;
+
+    /** Separates the address from the subject in the encoding. An address cannot contain it. */
+    private static final char SEPARATOR = '\0';
+
+    /** Creates a message that is not authorized again. */
+    public DelayedMessage(String clientId, String identity, String peerAddress, Message message) {
+        this(clientId, identity, peerAddress, message, "");
+    }
 
     /** Returns the message as it is published at this time, which starts its Message Expiry Interval. */
     public DelayedMessage publishedAt(long nowMillis) {
@@ -29,20 +39,32 @@ public record DelayedMessage(String clientId, String identity, String peerAddres
                         message.retain(),
                         message.properties(),
                         nowMillis,
-                        expiresAt));
+                        expiresAt),
+                subject);
     }
 
     /** Returns the estimated size in bytes. */
     public long bytes() {
-        return OWN_BYTES + 2L * (clientId.length() + identity.length() + peerAddress.length()) + message.sizeBytes();
+        return OWN_BYTES
+                + 2L * (clientId.length() + identity.length() + peerAddress.length() + subject.length())
+                + message.sizeBytes();
     }
 
     public ByteWriter write(ByteWriter out) {
-        message.write(out.string(clientId).string(identity).string(peerAddress));
+        message.write(out.string(clientId)
+                .string(identity)
+                .string(subject.isEmpty() ? peerAddress : peerAddress + SEPARATOR + subject));
         return out;
     }
 
     public static DelayedMessage read(ByteReader in) {
-        return new DelayedMessage(in.string(), in.string(), in.string(), Message.read(in));
+        String clientId = in.string();
+        String identity = in.string();
+        String sender = in.string();
+        int end = sender.indexOf(SEPARATOR);
+        return end < 0
+                ? new DelayedMessage(clientId, identity, sender, Message.read(in))
+                : new DelayedMessage(
+                        clientId, identity, sender.substring(0, end), Message.read(in), sender.substring(end + 1));
     }
 }

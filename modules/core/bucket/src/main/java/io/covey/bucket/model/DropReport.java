@@ -112,6 +112,8 @@ public record DropReport(String receiver, Cause cause, long limit, String topic,
         DELAYED_NOT_RETAINED(DropReason.DELAYED_REJECTED),
         /** The ACL denies a will that is due. */
         WILL_DENIED(DropReason.NOT_AUTHORIZED),
+        /** The ACL denies a delayed message that is due. */
+        DELAYED_DENIED(DropReason.NOT_AUTHORIZED),
         /** A topic that the broker has derived from another name is too long. */
         TOPIC_TOO_LONG(DropReason.TOO_LARGE),
         /** The message has failed admission or a validation. */
@@ -172,6 +174,7 @@ public record DropReport(String receiver, Cause cause, long limit, String topic,
                         TENANT_NOT_RETAINED,
                         DELAYED_NOT_RETAINED,
                         WILL_DENIED,
+                        DELAYED_DENIED,
                         TOPIC_TOO_LONG -> Objects.requireNonNull(label).name().toLowerCase(Locale.ROOT);
                 default -> name().toLowerCase(Locale.ROOT);
             };

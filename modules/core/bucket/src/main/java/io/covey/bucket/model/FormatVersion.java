@@ -207,8 +207,11 @@ public final class FormatVersion {
     /** Outbox and QoS 2 numbers come from one counter. It and the epochs skip ahead in each generation. */
     public static final int TIMED_NUMBERS = 14;
 
-    /** A session belongs to the user who created it, and a group to the users who joined it first. */
+    /** Groups have an owner. A session can pass to another name of its owner, be rebound, or be replaced if empty. */
     public static final int OWNERS = 15;
+
+    /** Delayed messages carry what is needed to authorize them when they are due. */
+    public static final int DELAYED_SUBJECTS = 15;
 
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 15;

@@ -4,6 +4,7 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.EventCommand;
+import io.covey.bucket.command.OwnerCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.event.EventRecorder;
 import io.covey.bucket.memory.MemoryAccount;
@@ -11,6 +12,7 @@ import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.MemoryShare;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.model.event.ClientEvent;
 import io.covey.bucket.outbox.Outbox;
 import io.covey.bucket.queue.DeliveryQueue;
@@ -87,6 +89,17 @@ public final class SessionCommands {
         sessions.membership().join(durable, nowMillis);
         sessions.update(durable.session());
         return new Result.SessionPrepared(true, true);
+    }
+
+    /** Changes the user who may open a session. A connection that has the session keeps it. */
+    public Result bind(OwnerCommand.BindSession bind, long nowMillis) {
+        SessionState session = sessions.findUnexpired(bind.clientId(), nowMillis);
+        if (session == null || session.kind() != SessionKind.CLIENT) {
+            return EmptyResults.FENCED;
+        }
+        session.bindTo(bind.user());
+        sessions.update(session);
+        return EmptyResults.DONE;
     }
 
     private @Nullable QuotaReason checkQuota(Command.PrepareSession prepare) {
@@ -239,6 +252,8 @@ public final class SessionCommands {
         if (session == null) {
             return new Result.SessionDescribed(null);
         }
+        // The previous release cannot decode a user, and a sink's queue has its token there.
+        String user = memoryAccount.hasFormat(FormatVersion.OWNERS) && !session.isSinkQueue() ? session.user() : null;
         DurableState durable = session.durable();
         if (durable == null) {
             return new Result.SessionDescribed(new Result.SessionDescription(
@@ -249,7 +264,9 @@ public final class SessionCommands {
                     session.disconnectedAtMillis(),
                     List.of(),
                     Result.QueueStatistics.NONE,
-                    0));
+                    0,
+                    false,
+                    user));
         }
         DeliveryQueue queue = durable.queue();
         return new Result.SessionDescribed(new Result.SessionDescription(
@@ -267,6 +284,7 @@ public final class SessionCommands {
                         queue.droppedByLimit(),
                         queue.droppedByExpiry()),
                 durable.receipts().size(),
-                session.isPrepared()));
+                session.isPrepared(),
+                user));
     }
 }

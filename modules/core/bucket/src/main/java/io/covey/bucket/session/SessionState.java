@@ -139,12 +139,25 @@ public final class SessionState implements EventSubject {
         user = Command.OpenSession.ANONYMOUS.equals(newUser) ? null : newUser;
     }
 
-    /**
-     * Returns whether the binding denies this user, where null means that binding is off. An expired session denies
-     * nobody.
-     */
-    boolean denies(@Nullable String connecting, long nowMillis) {
-        return user != null && connecting != null && !user.equals(connecting) && nowMillis < expiresAtMillis();
+    /** Returns whether the session is bound to another user than the one who connects. An expired session is not. */
+    boolean belongsToOther(Command.OpenSession open, long nowMillis) {
+        return user != null
+                && open.user() != null
+                && !user.equals(open.user())
+                && !open.aliases().contains(user)
+                && nowMillis < expiresAtMillis();
+    }
+
+    /** Returns whether the session is offline and holds nothing, so that its owner loses nothing if it is replaced. */
+    boolean isVacant() {
+        return owner == null
+                && will == null
+                && !prepared
+                && !moving
+                && durable != null
+                && durable.subscriptionCount() == 0
+                && durable.queue().messages() == 0
+                && durable.receipts().size() == 0;
     }
 
     /** Returns whether the queue is paused for a move; see {@link SessionTable#pauseForMove}. */

@@ -132,7 +132,8 @@ public final class SessionTable {
     /** Creates, resumes or takes over the session for a CONNECT. */
     public Result open(Command.OpenSession open, long nowMillis) {
         SessionState present = sessions.wake(open.clientId());
-        if (present != null && present.denies(open.user(), nowMillis)) {
+        boolean replaces = present != null && present.belongsToOther(open, nowMillis);
+        if (present != null && replaces && !(present.isVacant() && memoryAccount.hasFormat(FormatVersion.OWNERS))) {
             return new Result.BoundToOtherUser(); // before the takeover, which would disconnect the rightful user
         }
         if (present != null && present.isSinkQueue() && !open.queue().equals(QueueLimits.SINK)) {
@@ -149,7 +150,8 @@ public final class SessionTable {
             predecessors.add(open.clientId(), previous, present.epoch());
         }
         // [MQTT-3.1.2-5..6] [MQTT-3.1.4-4] [MQTT-3.1.3-2] [MQTT311-3.1.4-3]
-        SessionState continued = present == null ? null : endEarlierConnection(present, open.cleanStart(), nowMillis);
+        SessionState continued =
+                present == null ? null : endEarlierConnection(present, open.cleanStart() || replaces, nowMillis);
         long epoch = ++lastEpoch;
         SessionState session = continued;
         if (session == null) {

@@ -57,7 +57,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Written batches and results are read again without a difference. */
 class BatchCodecTest {
-    private static final long SEED = 555L;
+    private static final long SEED = 558L;
     private static final int BATCHES = 3_000;
 
     /** A message caches its encoded PUBLISH header when a queue checks its size. */
@@ -194,6 +194,7 @@ class BatchCodecTest {
         all.addAll(List.of(SharedCommand.class.getPermittedSubclasses()));
         all.remove(Command.EventBase.class); // EventLogTest sends these through the codec
         all.remove(Command.DelayedBase.class); // DelayedStoreTest does
+        all.remove(Command.OwnerBase.class); // GoldenBytesTest does
         all.remove(Command.MaintenanceBase.class);
         all.addAll(List.of(MaintenanceCommand.class.getPermittedSubclasses()));
         assertThat(commands).isEqualTo(all);

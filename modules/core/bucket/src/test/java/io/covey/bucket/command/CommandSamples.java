@@ -49,6 +49,11 @@ final class CommandSamples extends Samples<Command> {
         add("user", new Command.OpenSession("c", SHARD, true, 303, 304, null, 0, defaults, "u"));
         add("client", new Command.OpenSession("c", SHARD, true, 303, 304, null, 0, defaults, null, CLIENT));
         add("both", new Command.OpenSession("c", SHARD, true, 303, 304, null, 0, LIMITS, "u", CLIENT));
+        add(
+                "aliases",
+                new Command.OpenSession("c", SHARD, true, 303, 304, null, 0, defaults, "u", null, List.of("a", "b")));
+        add("all", new Command.OpenSession("c", SHARD, true, 303, 304, null, 0, LIMITS, "u", CLIENT, List.of("a")));
+        add(new OwnerCommand.BindSession("c", "u"));
         add(new Command.CloseSession("c", 301, -1, true, 302));
         add("reason", new Command.CloseSession("c", 301, 302, false, -1, "r"));
         add(new Command.CompleteTakeover("c", 301));
@@ -89,6 +94,7 @@ final class CommandSamples extends Samples<Command> {
         add("limit", new Command.StoreRetained(message, ORIGIN, false, OnRejection.DELETE_OLD_AT_RETAINED_LIMIT));
         add(new Command.ReadRetained("a/#", "a/b"));
         add(new DelayedCommand.Store(new DelayedMessage("c", "u", "peer", message), 301, 302, ORIGIN));
+        add("subject", new DelayedCommand.Store(new DelayedMessage("c", "u", "peer", message, "s"), 301, 302, ORIGIN));
         add(new DelayedCommand.Cancel(new DelayedKey(301, 302)));
         add(new DelayedCommand.CancelMatching(new DelayedQuery("a/#", "c")));
     }
@@ -119,6 +125,12 @@ final class CommandSamples extends Samples<Command> {
         add(
                 "policy",
                 new SharedCommand.Join(GROUP, "c", 301, 302, SHARD, false, QoS.EXACTLY_ONCE, 303, 304, POLICY, 305));
+        OwnerCommand.Claim claim = new OwnerCommand.Claim(List.of("u", "$role/r"), true);
+        add(
+                "claim",
+                new SharedCommand.Join(
+                        GROUP, "c", 301, 302, SHARD, false, QoS.EXACTLY_ONCE, 303, 304, POLICY, 305, claim));
+        add(new OwnerCommand.CheckClaim(GROUP, "c", 301, claim));
         add(new SharedCommand.Leave(GROUP, "c", 301, 302));
         add(new SharedCommand.MemberOffline(GROUP, "c", 301));
         add(new SharedCommand.ReportProgress(GROUP, "c", 301, 302));

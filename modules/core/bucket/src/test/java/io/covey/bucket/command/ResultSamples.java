@@ -83,7 +83,11 @@ final class ResultSamples extends Samples<Result> {
         add(
                 "prepared",
                 new Result.SessionDescribed(
-                        new Result.SessionDescription("c", 301, null, 302, 309, List.of(), queue, 308, true)));
+                        new Result.SessionDescription("c", 301, null, 302, 309, List.of(), queue, 308, true, null)));
+        add(
+                "user",
+                new Result.SessionDescribed(
+                        new Result.SessionDescription("c", 301, null, 302, 309, List.of(), queue, 308, false, "u")));
     }
 
     private void messages() {

@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.bucket.TestBucket;
 import io.covey.bucket.command.Command;
+import io.covey.bucket.command.OwnerCommand;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.protocol.QoS;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -80,5 +83,71 @@ class SessionBindingTest {
         assertThat(((Result.SessionOpened) open(null, false, 60)).sessionPresent())
                 .isTrue();
         assertThat(open("bob", false, 60)).isInstanceOf(Result.SessionOpened.class);
+    }
+
+    @Test
+    void anotherUserReplacesAnOfflineSessionThatHoldsNothing() {
+        bucket.close("c", ((Result.SessionOpened) open("ann", false, 60)).epoch());
+
+        assertThat(((Result.SessionOpened) open("bob", false, 60)).sessionPresent())
+                .isFalse();
+        assertThat(open("ann", false, 60)).isEqualTo(DENIED);
+    }
+
+    @Test
+    void aSubscriptionWithoutMessagesIsNotReplaced() {
+        createOffline("ann");
+
+        assertThat(open("bob", true, 60)).isEqualTo(DENIED);
+    }
+
+    @Test
+    void thePreviousFormatReplacesNoSession() {
+        bucket.format = FormatVersion.OWNERS - 1;
+        bucket.close("c", ((Result.SessionOpened) open("ann", false, 60)).epoch());
+
+        assertThat(open("bob", false, 60)).isEqualTo(DENIED);
+    }
+
+    @Test
+    void aSessionPassesToTheStableNameOfItsOwner() {
+        createOffline("ann");
+        bucket.publish("t", "queued");
+
+        assertThat(openAs("$attribute/8", "bob")).isEqualTo(DENIED);
+        assertThat(((Result.SessionOpened) openAs("$attribute/7", "ann")).entries())
+                .hasSize(1);
+        assertThat(openAs("$attribute/8", "ann")).isEqualTo(DENIED);
+        assertThat(openAs("$attribute/7", "rotated")).isInstanceOf(Result.SessionOpened.class);
+    }
+
+    private Result openAs(String owner, String alias) {
+        return bucket.answer(new Command.OpenSession(
+                "c",
+                bucket.sender,
+                false,
+                60,
+                10,
+                null,
+                NO_TICKET,
+                QueueLimits.BUCKET_DEFAULTS,
+                owner,
+                null,
+                List.of(alias)));
+    }
+
+    @Test
+    void anOperatorGivesTheSessionAndItsQueueToAnotherUser() {
+        createOffline("ann");
+        bucket.publish("t", "queued");
+
+        assertThat(bucket.<Result>answer(new OwnerCommand.BindSession("c", "bob")))
+                .isInstanceOf(Result.Done.class);
+        assertThat(bucket.<Result>answer(new OwnerCommand.BindSession("unknown", "bob")))
+                .isInstanceOf(Result.Fenced.class);
+        bucket.restart();
+
+        assertThat(open("ann", false, 60)).isEqualTo(DENIED);
+        assertThat(((Result.SessionOpened) open("bob", false, 60)).entries()).hasSize(1);
     }
 }
