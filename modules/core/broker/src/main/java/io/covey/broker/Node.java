@@ -28,11 +28,11 @@ import io.covey.broker.spi.Authenticator;
 import io.covey.broker.spi.BucketGateway;
 import io.covey.broker.spi.ClientConnection;
 import io.covey.broker.spi.ClientInput;
+import io.covey.broker.spi.DueMessageAuthorizer;
 import io.covey.broker.spi.NodeEvents;
 import io.covey.broker.spi.NodeSettings;
 import io.covey.broker.spi.ShardHost;
 import io.covey.broker.spi.Tracer;
-import io.covey.broker.spi.WillAuthorizer;
 import io.covey.broker.tenant.QueueSpace;
 import io.covey.broker.tenant.TenantMonitor;
 import io.covey.broker.tenant.TenantQuotas;
@@ -197,9 +197,9 @@ public final class Node {
                 () -> state().routes().hashedBytes() + state().routes().trieBytes());
     }
 
-    /** Sets the ACL for wills that are due. Call it before {@link #start}. */
-    public void authorizeWills(WillAuthorizer authorizer) {
-        shards.forEach(shard -> shard.admission.authorizeWills(authorizer));
+    /** Sets the ACL for wills and delayed messages that are due. Call it before {@link #start}. */
+    public void authorizeDueMessages(DueMessageAuthorizer authorizer) {
+        shards.forEach(shard -> shard.admission.authorizeDueMessages(authorizer));
     }
 
     /** Gives each shard a validator of message content. Call it before {@link #start}. */

@@ -273,7 +273,7 @@ final class Shard implements ShardLifecycle {
         WillPublisher wills = new WillPublisher(this::hasEarlierConnection);
         this.willQueues = new WillQueues(self, publishing, admission, lanes, registry, wills);
         this.pipelines = new PublishPipeline.Context(clock, wheel, status, limits, lanes, admission, path, willQueues);
-        this.delayedPublisher = new DelayedPublisher(publishing, limits, admission);
+        this.delayedPublisher = new DelayedPublisher(publishing, limits, admission, lanes);
         this.ownership = new SessionOwnership<>(self, loop, status, link, state, clock, registry, wills);
         this.moves = new MoveDelivery(lanes, loads);
         this.outbox = new OutboxDelivery(
@@ -364,7 +364,8 @@ final class Shard implements ShardLifecycle {
                 .map(tracked::fullReader)
                 .filter(Objects::nonNull)
                 .toList();
-        return new ClientWaits(willQueues.awaitingUser(clientId), publishes, readers);
+        String will = willQueues.awaitingUser(clientId);
+        return new ClientWaits(will.isEmpty() ? delayedPublisher.awaitingUser(clientId) : will, publishes, readers);
     }
 
     String deliveringPublisher() {

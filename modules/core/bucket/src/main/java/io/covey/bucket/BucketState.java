@@ -13,7 +13,6 @@ import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.command.GroupCommand;
 import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.MaintenanceCommand;
-import io.covey.bucket.command.OwnerCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.deduplication.DeduplicationTable;
@@ -270,7 +269,7 @@ public final class BucketState {
             case FINISH_OUTBOX -> finishOutbox((Command.FinishOutbox) command, nowMillis);
             case DESCRIBE_SESSION -> connections.describe((Command.DescribeSession) command);
             case COMPLETE_TAKEOVER -> sessions.settle((Command.CompleteTakeover) command);
-            case BIND_SESSION -> connections.bind((OwnerCommand.BindSession) command, nowMillis);
+            case BIND_SESSION -> connections.bind((MaintenanceCommand.BindSession) command, nowMillis);
             case READ_NODES -> new Result.NodeList(nodes().boxed().toList());
             case APPEND_TO_SINKS -> appendToSinks((Command.AppendToSinks) command, nowMillis);
             case CHOOSE_PATHS -> sinks.choosePaths((Command.ChoosePaths) command, nowMillis);
@@ -294,7 +293,7 @@ public final class BucketState {
             case TRANSFER_TO_SESSION -> handOvers.handOver((SharedCommand.TransferToSession) command, nowMillis);
             case APPEND_TO_GROUP -> appendToGroup((GroupCommand.Append) command, nowMillis);
             case ATTACH_TO_GROUP -> groups.attach((GroupCommand.Attach) command);
-            case CHECK_CLAIM -> groups.check((OwnerCommand.CheckClaim) command);
+            case CHECK_CLAIM -> groups.check((GroupCommand.CheckClaim) command);
             case SETTLE_LOANS -> groups.queues().settle((GroupCommand.Settle) command, nowMillis);
             case UPDATE_GROUP -> groups.queues().update((GroupCommand.Update) command, nowMillis);
             case DECLARE_GROUP -> groups.declarations().declare((DeclarationCommand.Declare) command);

@@ -4,12 +4,12 @@ import io.covey.bucket.chunk.SpilledEntry;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.MaintenanceCommand;
-import io.covey.bucket.command.OwnerCommand;
 import io.covey.bucket.command.RankedQuery;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionFilter;
 import io.covey.bucket.command.SessionSelection;
 import io.covey.bucket.command.SharedCommand;
+import io.covey.bucket.model.GroupClaim;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.SharedPolicy;
 import io.covey.bucket.model.Will;
@@ -120,7 +120,8 @@ public final class RandomCommands {
         String user = random.nextBoolean() ? "ann" : "bob";
         return switch (random.nextInt(3)) {
             case 0 ->
-                new OwnerCommand.BindSession(clientId, random.nextInt(4) == 0 ? Command.OpenSession.ANONYMOUS : user);
+                new MaintenanceCommand.BindSession(
+                        clientId, random.nextInt(4) == 0 ? Command.OpenSession.ANONYMOUS : user);
             case 1 ->
                 new Command.OpenSession(
                         clientId,
@@ -147,7 +148,7 @@ public final class RandomCommands {
                         -1,
                         SharedPolicy.ROUND_ROBIN,
                         SharedCommand.Join.ANY_SIZE,
-                        new OwnerCommand.Claim(List.of(user), random.nextInt(4) == 0));
+                        new GroupClaim(List.of(user), random.nextInt(4) == 0));
         };
     }
 

@@ -10,6 +10,7 @@ import io.covey.bucket.command.LoanReport;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
+import io.covey.bucket.model.GroupClaim;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.GroupLayout;
 import io.covey.bucket.model.QueueLimits;
@@ -174,7 +175,8 @@ public final class RandomGroupCommands {
                 -1,
                 new SharedPolicy(any(List.of(SharedStrategy.values())), 5_000),
                 SharedCommand.Join.ANY_SIZE);
-        List<Command> batch = new ArrayList<>(List.of(join, attach(join, QueueName.HOME)));
+        Command check = new GroupCommand.CheckClaim(filter, join.clientId(), 1, new GroupClaim(List.of("ann"), false));
+        List<Command> batch = new ArrayList<>(List.of(check, join, attach(join, QueueName.HOME)));
         if (layouts.containsKey(filter)) {
             batch.add(attach(join, 1));
         }

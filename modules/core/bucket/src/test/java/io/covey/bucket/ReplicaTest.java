@@ -224,7 +224,7 @@ class ReplicaTest {
         model.begin(batch.timeMillis());
         batch.commands().stream()
                 .filter(command -> !(command instanceof Command.SharedBase || command instanceof MaintenanceCommand))
-                .filter(command -> !(command instanceof Command.PrepareSession || command instanceof Command.OwnerBase))
+                .filter(command -> !(command instanceof Command.PrepareSession))
                 .forEach(model::apply);
     }
 

@@ -23,8 +23,17 @@ public final class AccessKeys {
             .path("");
 
     public static final Key<Boolean> OPEN_EVENTS = KEYS.define("access.open-events")
-            .describe("whether clients without an ACL may receive client events ($events/ and $SYS/brokers/)")
+            .describe("whether clients without ACL rules may receive client events ($events/ and $SYS/brokers/);"
+                    + " defaults to false if any listener authenticates its clients")
+            .reloadable()
             .bool(true);
+
+    public static final Key<Boolean> ALLOW_WITHOUT_RULES = KEYS.define("access.allow-without-rules")
+            .describe("whether clients without rules of their own may use all topics while no node-wide rule is"
+                    + " configured, although roles or other rules exist or have existed; false: they are refused")
+            .knownAs("authorization.no_match", "", "")
+            .reloadable()
+            .bool(false);
 
     public static final Key<String> HTTP_URL = KEYS.define("access.http.url")
             .describe("URL of an authorization service that returns the ACL rules of each connecting client;"

@@ -26,7 +26,13 @@ public final class AuthKeys {
     public static final Key<Boolean> BIND_SESSIONS = KEYS.define("auth.bind-sessions")
             .describe("whether a session belongs to the user who created it, so that other users cannot take"
                     + " over its client id")
-            .bool(false);
+            .bool(true);
+
+    public static final Key<String> SESSION_OWNER = KEYS.define("auth.session-owner")
+            .describe(
+                    "client attribute that identifies the owner of a session, such as cn or a JWT claim, for devices whose user"
+                            + " names rotate; empty: the user name")
+            .text("");
 
     public static final Key<Integer> PASSWORD_THREADS = KEYS.define("auth.password-threads")
             .describe("number of threads that verify passwords and tokens; 0: half the CPU cores")

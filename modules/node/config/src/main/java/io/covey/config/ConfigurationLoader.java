@@ -11,9 +11,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -368,6 +370,11 @@ public final class ConfigurationLoader {
                     TenantKeys.REQUIRED.name(), new Value("true", DEFAULT + " with " + TenantKeys.ATTRIBUTE));
         }
         Configuration.names("listeners", values.keySet()).forEach(this::fillListenerDefaults);
+        values.keySet().stream()
+                .filter(this::identifiesClients)
+                .findFirst()
+                .ifPresent(key -> values.putIfAbsent(
+                        AccessKeys.OPEN_EVENTS.name(), new Value("false", DEFAULT + " with " + key)));
         for (Setting setting : Settings.ALL) {
             String section = setting.key().substring(0, setting.key().indexOf('.'));
             if (Settings.NAMED.contains(section)) {
@@ -403,6 +410,18 @@ public final class ConfigurationLoader {
         } else if (nodeWide != null) {
             values.putIfAbsent(anonymous, new Value(nodeWide.text(), DEFAULT + " with " + AuthKeys.ALLOW_ANONYMOUS));
         }
+    }
+
+    /** Returns whether the key makes some listener distinguish its clients. Client events are then hidden by default. */
+    private boolean identifiesClients(String key) {
+        String text = Objects.requireNonNull(values.get(key)).text();
+        if (key.endsWith(".allow-anonymous")) {
+            return text.equals("false");
+        }
+        boolean ofListener = key.startsWith(LISTENERS)
+                && Stream.of(".password-file", ".auth-plugins", ".client-ca-file")
+                        .anyMatch(key::endsWith);
+        return ofListener ? !text.isEmpty() : enablesAuthentication(key);
     }
 
     /** Returns whether the key enables an authentication method. Anonymous access is then disabled by default. */

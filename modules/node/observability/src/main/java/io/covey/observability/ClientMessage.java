@@ -27,6 +27,15 @@ public enum ClientMessage {
     USER_DELETED(
             "the user was deleted",
             "`covey users reset` restores the user with the password in its file; `covey users add` stores a new one"),
+    SESSION_OF_OTHER_USER(
+            "the session of this client id belongs to another user",
+            "Use another client id, or run `covey client CLIENT-ID --owner USER`. If user names rotate, set auth.session-owner"),
+    NO_RULES(
+            "no ACL rule applies to the client",
+            "Run `covey users change USER --role ROLE` or `covey acl add RULE`, or set access.allow-without-rules=true"),
+    NO_SUPPLIED_RULES(
+            "the credentials have no ACL rules, but those of others do",
+            "Supply rules with its token or account, give its user a role, or set access.allow-without-rules=true"),
     BAD_CREDENTIALS(
             "wrong user name or password",
             "User names are case-sensitive. Check the plugin or backend, if any, or run `covey users add`"),
@@ -59,6 +68,9 @@ public enum ClientMessage {
             "the Topic Filter {filter} is too long", "Shorten it, or raise mqtt.topic-length or mqtt.topic-levels"),
     SUBSCRIBE_DENIED(
             "the ACL denies the Topic Filter {filter}", "Allow it in the ACL, then make the client subscribe again"),
+    GROUP_DENIED(
+            "the ACL denies the Shared Subscription {filter}",
+            "Allow its topics. If the group is declared or belongs to another user, also allow $share/NAME/#"),
     SUBSCRIPTION_QUOTA(
             "the subscription to {filter} exceeds the subscription limit or the node's memory",
             "Raise mqtt.subscriptions-per-client or mqtt.subscription-bytes if set, or see `covey status`"),

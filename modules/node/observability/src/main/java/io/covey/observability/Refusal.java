@@ -4,6 +4,7 @@ import io.covey.connection.spi.ConnectionEvent;
 import io.covey.protocol.ProtocolViolation;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.topic.TopicFilters;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,16 @@ import org.jspecify.annotations.Nullable;
  * @param remedy how the operator of the broker or the client can fix it, or the empty string
  */
 record Refusal(String why, String remedy) {
+    /** The causes that arrive as text, and have a remedy. */
+    private static final List<ClientMessage> REPORTED = List.of(
+            ClientMessage.USER_DELETED,
+            ClientMessage.MEMORY_FULL,
+            ClientMessage.WILL_DENIED,
+            ClientMessage.AUTHENTICATION_TIMEOUT,
+            ClientMessage.SESSION_OF_OTHER_USER,
+            ClientMessage.NO_RULES,
+            ClientMessage.NO_SUPPLIED_RULES);
+
     /** Explains a failure. Returns null for an event that is not logged, such as a normal disconnect. */
     static @Nullable Refusal of(ConnectionEvent event, ReasonCode reason, String detail) {
         return switch (event) {
@@ -33,25 +44,19 @@ record Refusal(String why, String remedy) {
 
     /** Wraps a cause that the broker or an authenticator reported as text, and adds the remedy if one is known. */
     private static Refusal reported(String cause) {
-        if (cause.equals(ClientMessage.USER_DELETED.cause())) {
-            return ClientMessage.USER_DELETED.refusal();
-        }
-        if (cause.equals(ClientMessage.MEMORY_FULL.cause())) {
-            return ClientMessage.MEMORY_FULL.refusal();
-        }
-        if (cause.equals(ClientMessage.WILL_DENIED.cause())) {
-            return ClientMessage.WILL_DENIED.refusal();
-        }
-        return cause.equals(ClientMessage.AUTHENTICATION_TIMEOUT.cause())
-                ? ClientMessage.AUTHENTICATION_TIMEOUT.refusal()
-                : new Refusal(cause, "");
+        return REPORTED.stream()
+                .filter(known -> known.cause().equals(cause))
+                .findFirst()
+                .map(known -> known.refusal())
+                .orElseGet(() -> new Refusal(cause, ""));
     }
 
     private static ClientMessage subscription(ReasonCode reason, String filter) {
         return switch (reason) {
             case TOPIC_FILTER_INVALID ->
                 TopicFilters.isValid(filter) ? ClientMessage.FILTER_TOO_LONG : ClientMessage.INVALID_FILTER;
-            case NOT_AUTHORIZED -> ClientMessage.SUBSCRIBE_DENIED;
+            case NOT_AUTHORIZED ->
+                TopicFilters.isShared(filter) ? ClientMessage.GROUP_DENIED : ClientMessage.SUBSCRIBE_DENIED;
             default -> ClientMessage.SUBSCRIPTION_QUOTA;
         };
     }

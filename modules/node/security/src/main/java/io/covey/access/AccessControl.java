@@ -5,6 +5,7 @@ import io.covey.config.ConfigurationException;
 import io.covey.connection.spi.Permissions;
 import io.covey.protocol.QoS;
 import io.covey.reload.PreparedChange;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,31 @@ public interface AccessControl {
      *     refused
      */
     void permit(ClientIdentity client, Consumer<@Nullable Permissions> answer);
+
+    /**
+     * Returns why a client may not be connected, because no rule can apply to it, or null. A refusal keeps the client's
+     * queue, and unlike a denied PUBLISH, it is visible in MQTT 3. Never blocks.
+     *
+     * @param method the authentication method that has accepted the client, or the empty string
+     */
+    default @Nullable String refusal(ClientIdentity client, String listener, String method) {
+        return null;
+    }
+
+    /** Returns whether a client is refused unless its user has a role, or its authentication supplies rules. */
+    default boolean refusesWithoutRules() {
+        return refusal(new ClientIdentity("", null, "", Map.of()), "", "") != null;
+    }
+
+    /** Returns a number that grows with each change of the configuration, which may change {@link #refusal}. */
+    default int revision() {
+        return 0;
+    }
+
+    /** Returns whether the configuration has node-wide rules, or an authorization service. */
+    default boolean hasNodeWideRules() {
+        return false;
+    }
 
     /**
      * Replaces the rules with those of a changed configuration, also for connected clients. May block.

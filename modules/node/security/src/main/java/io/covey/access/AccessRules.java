@@ -1,5 +1,6 @@
 package io.covey.access;
 
+import io.covey.access.RulePermissions.Fallback;
 import io.covey.config.AccessKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
@@ -17,7 +18,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +40,9 @@ public final class AccessRules implements AccessControl {
     private volatile RuleSource source;
     private volatile @Nullable HttpAclService service;
     private final boolean endsRefusedPublisher;
-    private final WithoutRules withoutRules;
+    private final AclHistory history;
+    private final AtomicInteger revision = new AtomicInteger();
+    private final Function<ClientIdentity, Fallback> fallbacks = this::fallback;
     private final DenialListener denials;
 
     /** The ACLs of the listeners that have their own file, by listener name. */
@@ -48,15 +53,17 @@ public final class AccessRules implements AccessControl {
      *
      * @param file the watched ACL file, or null if none is configured
      */
-    private record RuleSource(Rules configured, @Nullable WatchedFile<Rules> file) {
+    private record RuleSource(Rules configured, @Nullable WatchedFile<Rules> file, boolean isOverridden) {
         /** Reads the rules. Blocks. */
         static RuleSource of(Configuration configuration) {
             List<Rule> configured = AccessRules.configured(configuration);
             String path = configuration.get(AccessKeys.FILE);
+            boolean isOverridden =
+                    isOverride(configuration, AccessKeys.RULES) || isOverride(configuration, AccessKeys.FILE);
             if (path.isEmpty()) {
-                return new RuleSource(Rules.configured(configured), null);
+                return new RuleSource(Rules.configured(configured, WithoutRules.of(configuration)), null, isOverridden);
             }
-            return new RuleSource(new Rules(List.of()), watch(configuration, AccessKeys.FILE, configured));
+            return new RuleSource(Rules.NONE, watch(configuration, AccessKeys.FILE, configured), isOverridden);
         }
 
         Rules rules() {
@@ -64,11 +71,13 @@ public final class AccessRules implements AccessControl {
         }
     }
 
-    private AccessRules(RuleSource source, Configuration configuration, DenialListener denials) {
+    private AccessRules(RuleSource source, Configuration configuration, DenialListener denials, AclHistory history) {
+        this.history = history;
+        recordRules(configuration);
         this.source = source;
         this.endsRefusedPublisher =
                 configuration.get(AccessKeys.REFUSED_PUBLISH).equals("disconnect");
-        this.withoutRules = WithoutRules.of(configuration);
+
         this.denials = denials;
         prepareSources(configuration).apply();
     }
@@ -86,23 +95,101 @@ public final class AccessRules implements AccessControl {
         }
         HttpAclService before = service;
         if (before != null && before.hasSettingsOf(configuration)) {
-            return () -> listeners = acls;
+            return () -> use(acls, before);
         }
         // Last, so that an invalid file leaves no connection pool behind.
         HttpAclService next =
                 configuration.get(AccessKeys.HTTP_URL).isEmpty() ? null : new HttpAclService(configuration);
         return PreparedChange.of(
                 () -> {
-                    listeners = acls;
-                    service = next;
+                    use(acls, next);
                     if (before != null) {
                         before.closeAfterPendingRequests();
                     }
                     if (before != null && next == null) {
-                        LOG.warn("access.http.url was removed; the service no longer restricts new connections");
+                        LOG.info("access.http.url was removed; its rules no longer apply to new connections");
                     }
                 },
                 next == null ? () -> {} : next::close);
+    }
+
+    private void use(Map<String, ListenerAcl> acls, @Nullable HttpAclService current) {
+        if (current != null) {
+            history.recordRules(AclHistory.ALL_CLIENTS);
+        }
+        for (String listener : acls.keySet()) {
+            history.recordRules(AclHistory.AUTHENTICATED);
+            history.recordRules(AclHistory.ofListener(listener));
+        }
+        listeners = acls;
+        service = current;
+        revision.incrementAndGet();
+    }
+
+    /** Rules that exist only as a runtime override have their own scope, so that {@code covey acl reset} undoes them. */
+    private void recordRules(Configuration configuration) {
+        if (isConfigured(configuration, AccessKeys.RULES)
+                || (isConfigured(configuration, AccessKeys.FILE)
+                        && !configuration.get(AccessKeys.FILE).isEmpty())) {
+            history.recordRules(AclHistory.ALL_CLIENTS);
+        } else if (!configuration.get(AccessKeys.RULES).isEmpty()
+                || !configuration.get(AccessKeys.FILE).isEmpty()) {
+            history.recordRules(AclHistory.WHILE_OVERRIDDEN);
+        }
+    }
+
+    /** Returns whether a key is set in the file, the environment or the command line, even to an empty value. */
+    private static boolean isConfigured(Configuration configuration, Key<?> key) {
+        return configuration.isSet(key) && !isOverride(configuration, key);
+    }
+
+    private static boolean isOverride(Configuration configuration, Key<?> key) {
+        return Configuration.RUNTIME_OVERRIDE.equals(configuration.source(key));
+    }
+
+    @Override
+    public @Nullable String refusal(ClientIdentity client, String listener, String method) {
+        String supplied = client.attributes().getOrDefault(ClientIdentity.ACL, ClientIdentity.EMPTY_ACL);
+        if (!supplied.equals(ClientIdentity.EMPTY_ACL)) {
+            // A backend can mark its superusers without restricting anybody.
+            if (!method.isEmpty() && !supplied.equals(ClientIdentity.SUPERUSER_ACL)) {
+                history.recordRules(method);
+            }
+            return null;
+        }
+        RuleSource current = source;
+        WithoutRules fallback = current.rules().unconfigured;
+        boolean isCovered = fallback == null
+                || fallback.alwaysAllowed()
+                || service != null
+                || client.attributes().containsKey(ClientIdentity.RULES);
+        if (isCovered) {
+            return null;
+        }
+        if (history.hasHadRules(AclHistory.ALL_CLIENTS)
+                || history.hasHadRules(AclHistory.ofListener(listener))
+                || (!method.isEmpty() && history.hasHadRules(AclHistory.AUTHENTICATED))
+                || (current.isOverridden && history.hasHadRules(AclHistory.WHILE_OVERRIDDEN))) {
+            return "no ACL rule applies to the client";
+        }
+        return history.hasHadRules(method) ? "the credentials have no ACL rules, but those of others do" : null;
+    }
+
+    private Fallback fallback(ClientIdentity client) {
+        if (service != null) {
+            return Fallback.DENIED;
+        }
+        return refusal(client, "", "") == null ? Fallback.UNRESTRICTED : Fallback.DISCONNECTED;
+    }
+
+    @Override
+    public int revision() {
+        return revision.get();
+    }
+
+    @Override
+    public boolean hasNodeWideRules() {
+        return source.rules().unconfigured == null || service != null;
     }
 
     private static List<String> listenersWithFile(Configuration configuration) {
@@ -132,16 +219,23 @@ public final class AccessRules implements AccessControl {
     /**
      * Loads the rules. Blocks.
      *
-     * @return the access control; without configured rules it restricts only clients that have per-client rules
      * @throws ConfigurationException if a rule is invalid
      */
+    public static AccessControl open(Configuration configuration, DenialListener denials, AclHistory history) {
+        return new AccessRules(RuleSource.of(configuration), configuration, denials, history);
+    }
+
+    /** Like {@link #open(Configuration, DenialListener, AclHistory)}, for a process that stores nothing. */
     public static AccessControl open(Configuration configuration, DenialListener denials) {
-        return new AccessRules(RuleSource.of(configuration), configuration, denials);
+        return open(configuration, denials, AclHistory.inMemory());
     }
 
     @Override
     public void change(Configuration configuration) {
-        source = RuleSource.of(configuration);
+        RuleSource next = RuleSource.of(configuration);
+        recordRules(configuration);
+        source = next;
+        revision.incrementAndGet();
     }
 
     /**
@@ -160,8 +254,16 @@ public final class AccessRules implements AccessControl {
             QoS qos,
             boolean retain) {
         Rules rules = rulesOf(configuration);
-        WithoutRules fallback = WithoutRules.of(configuration);
-        return new RulePermissions(() -> rules, client, List.of(), fallback, DenialListener.NONE, false)
+
+        boolean needsRules = !configuration.get(AccessKeys.HTTP_URL).isEmpty()
+                || (configuration.isSet(AccessKeys.RULES) && !configuration.get(AccessKeys.ALLOW_WITHOUT_RULES));
+        return new RulePermissions(
+                        () -> rules,
+                        client,
+                        List.of(),
+                        any -> needsRules ? Fallback.DENIED : Fallback.UNRESTRICTED,
+                        DenialListener.NONE,
+                        false)
                 .test(publishes, topic, qos, retain);
     }
 
@@ -210,7 +312,7 @@ public final class AccessRules implements AccessControl {
         String path = configuration.get(key);
         try {
             return path.isEmpty()
-                    ? Rules.configured(first)
+                    ? Rules.configured(first, WithoutRules.of(configuration))
                     : WatchedFile.read(Path.of(path), FILE_KIND, BYTES_MAX, (lines, file) -> read(first, lines, file));
         } catch (UnusableFileException error) {
             throw configuration.unusable(key, error);
@@ -301,9 +403,9 @@ public final class AccessRules implements AccessControl {
             own.add(supplied);
         }
         // Never Permissions.ALL: the first rule may be added while the client is connected.
-        WithoutRules fallback = own.isEmpty() ? withoutRules : WithoutRules.NOTHING;
+
         return new RulePermissions(
-                () -> source.rules(), client, List.copyOf(own), fallback, listener, endsRefusedPublisher);
+                () -> source.rules(), client, List.copyOf(own), fallbacks, listener, endsRefusedPublisher);
     }
 
     @Override

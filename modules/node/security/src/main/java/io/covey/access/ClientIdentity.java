@@ -22,6 +22,11 @@ public record ClientIdentity(
     /** A value of {@link #ACL} without rules. Like any value, it replaces the request to {@code access.http.url}. */
     public static final String EMPTY_ACL = "{}";
 
+    /** The value of {@link #ACL} for a superuser. */
+    public static final String SUPERUSER_ACL =
+            """
+        {"acl":[{"permission":"allow","action":"all","topics":["#","$SYS/#","$events/#","$share/#"]}]}""";
+
     /**
      * The attribute that holds the rules of a stored user and its roles, one per line: the rule's origin, a tab, and
      * the rule in Covey's syntax.

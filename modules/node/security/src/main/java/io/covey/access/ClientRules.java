@@ -73,6 +73,19 @@ final class ClientRules {
         return Decision.by(partial == null ? whole : partial);
     }
 
+    /**
+     * Returns the first rule that covers a group, or null. Only rules that start with {@code $share} count: {@code deny #} at
+     * the end of an ACL must not deny every group.
+     */
+    @Nullable
+    Rule groupRule(String group, int operation) {
+        Entry best = null;
+        for (RuleTree tree : trees) {
+            best = tree.firstExact(group, operation, tree.firstNaming(group, operation, values, best, probe));
+        }
+        return best == null ? null : best.rule();
+    }
+
     /** Returns a deny rule that precedes the allowing rule and overlaps the filter, or null. */
     private @Nullable Entry earlierDenial(String filter, int operation, Entry allowed) {
         @Nullable Entry[] found = {null};

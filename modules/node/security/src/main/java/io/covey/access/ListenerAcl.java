@@ -29,7 +29,12 @@ final class ListenerAcl implements AccessControl {
 
     private RulePermissions permissions(ClientIdentity client, DenialListener listener) {
         return new RulePermissions(
-                file::content, client, List.of(), WithoutRules.NOTHING, listener, disconnectsOnDeniedPublish);
+                file::content,
+                client,
+                List.of(),
+                any -> RulePermissions.Fallback.DENIED,
+                listener,
+                disconnectsOnDeniedPublish);
     }
 
     @Override

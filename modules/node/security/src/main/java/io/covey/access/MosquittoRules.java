@@ -2,6 +2,7 @@ package io.covey.access;
 
 import io.covey.config.ConfigurationException;
 import io.covey.config.TextFile;
+import io.covey.protocol.topic.TopicFilters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -127,7 +128,7 @@ final class MosquittoRules {
         Rule rule =
                 new Rule(location, line, allow, who, operations, topic, allow && (operations & Operation.RECEIVE) != 0);
         (pattern ? allow ? patterns : patternDenials : allow ? topics : topicDenials).add(rule);
-        if (allow && who.names() == ClientMatcher.NameCondition.ANONYMOUS) {
+        if (allow && who.names() == ClientMatcher.NameCondition.ANONYMOUS && !TopicFilters.isShared(filter)) {
             notForUsers.add(new Rule(
                     location, line + ANONYMOUS_ONLY_HINT, false, ClientMatcher.ANYBODY, operations, topic, false));
         }

@@ -3,8 +3,10 @@ package io.covey.access;
 import io.covey.access.ClientRules.Decision;
 import io.covey.connection.spi.Permissions;
 import io.covey.protocol.QoS;
+import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.TopicFilters;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +25,7 @@ final class RulePermissions implements Permissions {
     private final DenialListener denials;
     private final boolean endsRefusedPublisher;
     private final List<RuleTree> perClientRules;
-    private final WithoutRules withoutRules;
+    private final Function<ClientIdentity, Fallback> fallback;
     private Rules rules;
 
     /** Null while the client is unrestricted. */
@@ -32,21 +34,31 @@ final class RulePermissions implements Permissions {
     private String published = "";
     private int publishedAs;
     private String received = "";
+    private String consumed = "";
+
+    /** What applies to a client without any rules. */
+    enum Fallback {
+        UNRESTRICTED,
+        /** Every operation is denied. */
+        DENIED,
+        /** Every operation is denied, and the client may not stay connected. */
+        DISCONNECTED
+    }
 
     /**
      * @param source supplies the active rules
      * @param perClientRules the rules of the stored user, and those that authentication has supplied
-     * @param withoutRules what the client may do while no rules are configured
+     * @param fallback returns what currently applies to the client if it has no rules, and none are configured
      */
     RulePermissions(
             Supplier<Rules> source,
             ClientIdentity client,
             List<RuleTree> perClientRules,
-            WithoutRules withoutRules,
+            Function<ClientIdentity, Fallback> fallback,
             DenialListener denials,
             boolean endsRefusedPublisher) {
         this.perClientRules = perClientRules;
-        this.withoutRules = withoutRules;
+        this.fallback = fallback;
         this.source = source;
         this.client = client;
         this.denials = denials;
@@ -56,18 +68,40 @@ final class RulePermissions implements Permissions {
     }
 
     private @Nullable ClientRules select(Rules all) {
-        return withoutRules != WithoutRules.NOTHING && all == Rules.NOT_CONFIGURED
+        return isWithoutRules(all) && fallback.apply(client) == Fallback.UNRESTRICTED
                 ? null
                 : all.of(client, perClientRules);
     }
 
+    /** Returns whether an unrestricted client is denied a topic or filter. */
+    private boolean hides(String topic) {
+        return rules.unconfigured != null && rules.unconfigured.hides(topic);
+    }
+
+    private @Nullable String whyHidden(String topic) {
+        return hides(topic) ? WithoutRules.EVENTS_HIDDEN : null;
+    }
+
+    /**
+     * Returns whether no rule applies to the client any more, so that it is about to be disconnected. It keeps its
+     * permissions until then, because denying it everything would drop its queued messages.
+     */
+    private boolean awaitsDisconnect(Rules now) {
+        return isWithoutRules(now) && fallback.apply(client) == Fallback.DISCONNECTED;
+    }
+
+    private boolean isWithoutRules(Rules all) {
+        return all.unconfigured != null && perClientRules.isEmpty();
+    }
+
     private @Nullable ClientRules own() {
         Rules now = source.get();
-        if (now != rules) {
+        if (now != rules && !awaitsDisconnect(now)) {
             rules = now;
             own = select(now);
             published = "";
             received = "";
+            consumed = "";
         }
         return own;
     }
@@ -93,7 +127,7 @@ final class RulePermissions implements Permissions {
     public boolean maySubscribe(String filter, QoS qos, boolean shared) {
         ClientRules current = own();
         if (current == null) {
-            if (withoutRules.hides(filter)) {
+            if (hides(filter)) {
                 denials.refused(client, "subscribe", filter, WithoutRules.EVENTS_HIDDEN);
                 return false;
             }
@@ -110,7 +144,7 @@ final class RulePermissions implements Permissions {
     public boolean mayReceive(String topic) {
         ClientRules current = own();
         if (current == null) {
-            return !withoutRules.hides(topic);
+            return !hides(topic);
         }
         if (topic.equals(
                 received)) { // compared by value, because messages from other nodes have their own string objects
@@ -124,17 +158,59 @@ final class RulePermissions implements Permissions {
     }
 
     @Override
+    public boolean mayJoin(String group, QoS qos) {
+        Rule rule = groupRule(group, Operation.subscribe(qos));
+        boolean denied = rule != null && !rule.allow();
+        if (rule != null && denied) {
+            denials.refused(client, "subscribe", group, rule.describe());
+        }
+        return !denied;
+    }
+
+    @Override
+    public boolean mayJoinForeign(String group, QoS qos) {
+        Rule rule = groupRule(group, Operation.subscribe(qos));
+        return own() == null || (rule != null && rule.allow());
+    }
+
+    @Override
+    public boolean mayConsume(String group) {
+        if (own() == null || group.equals(consumed)) {
+            return true;
+        }
+        Rule rule = groupRule(group, Operation.RECEIVE);
+        boolean allowed = rule == null || rule.allow();
+        if (allowed) {
+            consumed = group;
+        }
+        return allowed;
+    }
+
+    private @Nullable Rule groupRule(String group, int operation) {
+        ClientRules current = own();
+        return current == null ? null : current.groupRule(group, operation);
+    }
+
+    @Override
+    public void reportForeignGroup(String group) {
+        denials.refused(
+                client,
+                "subscribe",
+                group,
+                "none, and the group is declared or belongs to another user; add the rule 'allow subscribe $share/"
+                        + Namespace.shareName(group) + "/#' for this client");
+    }
+
+    @Override
     public @Nullable String whyNotSubscribe(String topic) {
         ClientRules current = own();
-        return current == null
-                ? withoutRules.whyHidden(topic)
-                : why(current.decideSubscribe(topic, QoS.AT_MOST_ONCE, false));
+        return current == null ? whyHidden(topic) : why(current.decideSubscribe(topic, QoS.AT_MOST_ONCE, false));
     }
 
     @Override
     public @Nullable String whyNotReceive(String topic) {
         ClientRules current = own();
-        return current == null ? withoutRules.whyHidden(topic) : why(current.decide(topic, Operation.RECEIVE));
+        return current == null ? whyHidden(topic) : why(current.decide(topic, Operation.RECEIVE));
     }
 
     @Override
@@ -155,6 +231,10 @@ final class RulePermissions implements Permissions {
         Decision decision = publishes
                 ? current.decide(topic, Operation.publish(qos, retain))
                 : current.decideSubscribe(filter, qos, shared);
+        Rule ofGroup = allowed && !publishes && shared ? current.groupRule(topic, Operation.subscribe(qos)) : null;
+        if (ofGroup != null) {
+            return new AccessRules.CheckResult(ofGroup.allow(), ofGroup.describe());
+        }
         Rule rule = decision.rule();
         return new AccessRules.CheckResult(allowed, rule == null ? "" : rule.describe());
     }

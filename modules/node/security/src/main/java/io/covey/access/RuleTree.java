@@ -214,8 +214,14 @@ final class RuleTree {
         if (!topic.startsWith("$")) {
             return match(root, topic, 0, operation, values, best, probe);
         }
-        Entry found = descend(root, topic, 0, operation, values, best, probe); // [MQTT-4.7.2-1]
+        Entry found = firstNaming(topic, operation, values, best, probe); // [MQTT-4.7.2-1]
         return dollar == null ? found : match(dollar, topic, 0, operation, values, found, probe);
+    }
+
+    /** Like {@link #first}, but ignores the rules that start with a wildcard. */
+    @Nullable
+    Entry firstNaming(String topic, int operation, PlaceholderValues values, @Nullable Entry best, LevelKey probe) {
+        return descend(root, topic, 0, operation, values, best, probe);
     }
 
     private static @Nullable Entry match(

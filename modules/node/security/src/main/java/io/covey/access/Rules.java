@@ -10,13 +10,15 @@ import org.jspecify.annotations.Nullable;
 
 /** An ordered ACL: the first matching rule decides, and the default is deny. Immutable. */
 final class Rules {
-    /** Stands for a configuration without access.rules and access.file. An empty file, in contrast, denies everything. */
-    static final Rules NOT_CONFIGURED = new Rules(List.of());
+    static final Rules NONE = new Rules(List.of());
 
     final boolean fromMosquittoFile;
 
     /** The file that the rules come from, or null. */
     final @Nullable AclFileListing listing;
+
+    /** Null unless this stands for a configuration without access.rules and access.file. An empty file denies everything. */
+    final @Nullable WithoutRules unconfigured;
 
     private final int size;
 
@@ -36,6 +38,15 @@ final class Rules {
     }
 
     Rules(List<Rule> rules, boolean fromMosquittoFile, @Nullable AclFileListing listing) {
+        this(rules, fromMosquittoFile, listing, null);
+    }
+
+    private Rules(
+            List<Rule> rules,
+            boolean fromMosquittoFile,
+            @Nullable AclFileListing listing,
+            @Nullable WithoutRules unconfigured) {
+        this.unconfigured = unconfigured;
         this.listing = listing;
         this.fromMosquittoFile = fromMosquittoFile;
         size = rules.size();
@@ -49,8 +60,8 @@ final class Rules {
     }
 
     /** Returns the rules of a configuration without an ACL file. */
-    static Rules configured(List<Rule> rules) {
-        return rules.isEmpty() ? NOT_CONFIGURED : new Rules(rules);
+    static Rules configured(List<Rule> rules, WithoutRules otherwise) {
+        return new Rules(rules, false, null, rules.isEmpty() ? otherwise : null);
     }
 
     private RuleTree treeOf(ClientMatcher who) {

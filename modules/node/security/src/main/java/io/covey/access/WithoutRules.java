@@ -3,31 +3,24 @@ package io.covey.access;
 import io.covey.config.AccessKeys;
 import io.covey.config.Configuration;
 import io.covey.protocol.topic.EventTopics;
-import org.jspecify.annotations.Nullable;
 
-/** What a client may do while no ACL rules are configured. */
-enum WithoutRules {
-    NOTHING,
-    EVERYTHING,
-    EVERYTHING_EXCEPT_EVENTS;
-
+/**
+ * What applies to a client that has no rules of its own, while no node-wide rule is configured.
+ *
+ * @param alwaysAllowed whether such a client is allowed although other rules exist
+ * @param seesEvents whether it may receive client events
+ */
+record WithoutRules(boolean alwaysAllowed, boolean seesEvents) {
     /** Takes the place of the deciding rule in logs and check results. */
-    static final String EVENTS_HIDDEN = "access.open-events: false";
+    static final String EVENTS_HIDDEN = "none; client events need an ACL rule, or access.open-events: true";
 
     static WithoutRules of(Configuration configuration) {
-        if (!configuration.get(AccessKeys.HTTP_URL).isEmpty()) {
-            return NOTHING;
-        }
-        return configuration.get(AccessKeys.OPEN_EVENTS) ? EVERYTHING : EVERYTHING_EXCEPT_EVENTS;
+        return new WithoutRules(
+                configuration.get(AccessKeys.ALLOW_WITHOUT_RULES), configuration.get(AccessKeys.OPEN_EVENTS));
     }
 
     /** Returns whether a topic or filter is denied. A wider filter such as {@code $SYS/#} is checked per message. */
     boolean hides(String topic) {
-        return this == EVERYTHING_EXCEPT_EVENTS && EventTopics.isEvent(topic);
-    }
-
-    @Nullable
-    String whyHidden(String topic) {
-        return hides(topic) ? EVENTS_HIDDEN : null;
+        return !seesEvents && EventTopics.isEvent(topic);
     }
 }

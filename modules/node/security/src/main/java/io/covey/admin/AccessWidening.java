@@ -62,9 +62,6 @@ public final class AccessWidening {
 
     /** Returns the warnings for a change of the node-wide ACL. */
     public static List<String> ofSettings(Configuration before, Configuration after) {
-        if (hasAcl(before) && !hasAcl(after)) {
-            return List.of("no rule is left, so everything is now allowed, except for clients with rules of their own");
-        }
         List<String> warnings = new ArrayList<>(
                 ofRules(AccessKeys.RULES.name(), before.get(AccessKeys.RULES), after.get(AccessKeys.RULES)));
         String file = before.get(AccessKeys.FILE);
@@ -72,11 +69,5 @@ public final class AccessWidening {
             warnings.add("the rules in " + file + " no longer apply, so clients may gain access");
         }
         return warnings;
-    }
-
-    private static boolean hasAcl(Configuration configuration) {
-        return !configuration.get(AccessKeys.RULES).isEmpty()
-                || !configuration.get(AccessKeys.FILE).isEmpty()
-                || !configuration.get(AccessKeys.HTTP_URL).isEmpty();
     }
 }

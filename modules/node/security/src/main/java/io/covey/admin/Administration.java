@@ -1,5 +1,7 @@
 package io.covey.admin;
 
+import io.covey.access.AccessControl;
+import io.covey.access.AclHistory;
 import io.covey.auth.password.ClusterAccounts;
 import io.covey.auth.password.UserLookup;
 import io.covey.bucket.model.FormatVersion;
@@ -48,6 +50,7 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
     private final AdminStore store;
     private final Users users;
     private final UserRecords userRecords;
+    private final StoredAclHistory aclHistory;
     private final AtomicBoolean isRevocationDue = new AtomicBoolean();
     private final AtomicBoolean isCreatingKey = new AtomicBoolean();
     private final Bans bans;
@@ -89,6 +92,11 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
             return FormatVersion.OLDEST;
         }
 
+        /** Returns the node's ACL. */
+        default AccessControl access() {
+            return AccessControl.OPEN;
+        }
+
         /** Returns the id in the names of this cluster's backup files, or the empty string if it has none or is a drill. */
         default String backupId() {
             return "";
@@ -100,8 +108,9 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
         this.isClustered = isClustered;
         this.node = node;
         this.store = new AdminStore(transport, clusterMillis, TIMEOUT_MILLIS, this::onChange);
+        this.aclHistory = new StoredAclHistory(store, this::onRulesRecorded);
         this.userRecords = new UserRecords(
-                store, new SpreadUsers(transport, TIMEOUT_MILLIS), node::formatVersion, this::revokeSoon);
+                store, new SpreadUsers(transport, TIMEOUT_MILLIS), aclHistory, node::formatVersion, this::revokeSoon);
         store.onSync(userRecords::refresh);
         this.users = new Users(store, userRecords, node::formatVersion);
         this.bans = new Bans(store);
@@ -197,6 +206,23 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
         lastBackup.detectRestore();
         unavailable = "";
         overrides.reconcile();
+        aclHistory.save(userRecords, node.access().hasNodeWideRules());
+    }
+
+    private void onRulesRecorded() {
+        if (loadsDone == loadsRequested.get() && !thread.isShutdown()) { // otherwise the load stores it
+            thread.execute(this::trySync);
+            revokeSoon();
+        }
+    }
+
+    public AclHistory aclHistory() {
+        return aclHistory;
+    }
+
+    /** Returns this node's ACL. */
+    public AccessControl access() {
+        return node.access();
     }
 
     /**
@@ -289,7 +315,12 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
         if (kinds.contains(RecordKind.TOKEN)) {
             tokens.onChange();
         }
-        if (kinds.contains(RecordKind.USER) || kinds.contains(RecordKind.ROLE) || kinds.contains(RecordKind.BAN)) {
+        boolean hasNewRules =
+                (kinds.contains(RecordKind.IDENTITY) || kinds.contains(RecordKind.USER)) && aclHistory.onChange();
+        if (hasNewRules
+                || kinds.contains(RecordKind.USER)
+                || kinds.contains(RecordKind.ROLE)
+                || kinds.contains(RecordKind.BAN)) {
             node.disconnectRevoked();
         }
     }

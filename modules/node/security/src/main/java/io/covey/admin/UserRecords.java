@@ -14,11 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Spliterator;
+import java.util.Spliterators;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,11 +46,18 @@ final class UserRecords {
     private final AdminStore store;
     private final SpreadUsers spread;
     private final HeldUsers held;
+    private final StoredAclHistory history;
     private final IntSupplier formatVersion;
     /** The spread users that the current task has read or written. */
     private Map<String, Optional<Message>> ofTask = new HashMap<>();
 
-    UserRecords(AdminStore store, SpreadUsers spread, IntSupplier formatVersion, Runnable onChange) {
+    UserRecords(
+            AdminStore store,
+            SpreadUsers spread,
+            StoredAclHistory history,
+            IntSupplier formatVersion,
+            Runnable onChange) {
+        this.history = history;
         this.store = store;
         this.spread = spread;
         this.formatVersion = formatVersion;
@@ -83,6 +93,16 @@ final class UserRecords {
     /** Returns the record of a user, or null. */
     @Nullable
     Message get(String name) {
+        return migrated(stored(name));
+    }
+
+    /** Returns a stored record as the rest of the node sees it. Thread-safe. */
+    @Nullable
+    Message migrated(@Nullable Message record) {
+        return record == null ? null : history.migrated(record);
+    }
+
+    private @Nullable Message stored(String name) {
         if (!mayBeSpread(name)) {
             return store.records(RecordKind.USER).get(name);
         }
@@ -120,12 +140,13 @@ final class UserRecords {
         for (String name : names) {
             Message cached = store.records(RecordKind.USER).get(name);
             if (cached != null) {
-                each.accept(name, cached);
+                each.accept(name, history.migrated(cached));
             } else if (mayBeSpread(name)) {
                 uncached.add(name);
             }
         }
-        spread.readAll(uncached, (name, found) -> found.ifPresent(record -> each.accept(name, record)));
+        spread.readAll(
+                uncached, (name, found) -> found.ifPresent(record -> each.accept(name, history.migrated(record))));
     }
 
     /** Returns the number of users. Thread-safe. */
@@ -141,7 +162,13 @@ final class UserRecords {
         if (isSpreading()) {
             sources.addAll(spread.scan(after));
         }
-        return new SortedMerge<>(sources, Map.Entry.comparingByKey());
+        return StreamSupport.stream(
+                        Spliterators.spliteratorUnknownSize(
+                                new SortedMerge<>(sources, Map.Entry.<String, Message>comparingByKey()),
+                                Spliterator.ORDERED),
+                        false)
+                .map(user -> Map.entry(user.getKey(), history.migrated(user.getValue())))
+                .iterator();
     }
 
     /** Passes all users to the consumer, and meanwhile keeps the lock. */
@@ -156,7 +183,8 @@ final class UserRecords {
     }
 
     /** Stores changes of any kind. Roles are created before the spread users, and deleted after them. */
-    void write(List<Change> changes) {
+    void write(List<Change> requested) {
+        List<Change> changes = history.withMarkers(requested);
         Predicate<Change> isSpread = change -> change.kind() == RecordKind.USER && isSpreadable(change.key());
         List<Change> ofSpread = changes.stream().filter(isSpread).toList();
         boolean beginsSpreading = formatVersion.getAsInt() >= FormatVersion.SPREAD_USERS

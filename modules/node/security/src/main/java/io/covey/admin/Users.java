@@ -97,6 +97,10 @@ public final class Users {
                     record == null ? 0 : record.publishedAtMillis());
         }
 
+        public boolean hasRole(String role) {
+            return record != null && texts(RecordCache.json(record), ROLES).contains(role);
+        }
+
         public @Nullable String hash() {
             return record == null ? null : RecordCache.json(record).getString(HASH);
         }
@@ -134,6 +138,7 @@ public final class Users {
             }
             record = held.record();
         }
+        record = records.migrated(record);
         return record == null ? null : withRoles(RecordCache.json(record));
     }
 
@@ -148,14 +153,19 @@ public final class Users {
                     .append(rule)
                     .append('\n'));
         }
-        // A user whose roles have no rules is still restricted.
-        boolean isRestricted = !rules.isEmpty() || !texts(user, ROLES).isEmpty();
+
         return new ClusterAccounts.User(
                 user.getString(HASH),
                 user.getBoolean(DELETED, false),
-                isRestricted ? rules.toString() : null,
+                isRestricted(user) ? rules.toString() : null,
                 user.getBoolean(RECREATED, false),
-                attributes(user));
+                attributes(user),
+                texts(user, ROLES));
+    }
+
+    /** Returns whether a user has rules or roles. One whose roles have no rules is still restricted. */
+    static boolean isRestricted(@Nullable JsonObject user) {
+        return !texts(user, RULES).isEmpty() || !texts(user, ROLES).isEmpty();
     }
 
     private static Map<String, String> attributes(@Nullable JsonObject user) {
@@ -434,7 +444,7 @@ public final class Users {
                 RecordKind.ROLE, name, new JsonObject().put(RULES, checked(rules, "the role '" + name + "'")));
     }
 
-    /** Deletes a role that no user has. Removing it from its users could leave them unrestricted. */
+    /** Deletes a role that no user has. Removing it from its users could remove their deny rules. */
     public void deleteRole(String name) {
         String quoted = Json.encodeToBuffer(name).toString(StandardCharsets.UTF_8);
         records.forEach((user, record) -> {

@@ -31,7 +31,7 @@ final class WideningPreview {
                         "the role '" + change.key() + "'",
                         Users.texts(before, Users.RULES),
                         Users.texts(change.value(), Users.RULES)));
-            } else if (change.kind() == RecordKind.USER && isRestricted(before)) {
+            } else if (change.kind() == RecordKind.USER && Users.isRestricted(before)) {
                 warnings.addAll(ofUser(change, before));
             }
         }
@@ -40,16 +40,12 @@ final class WideningPreview {
 
     private List<String> ofUser(Change change, @Nullable JsonObject before) {
         String owner = "the user '" + change.key() + "'";
-        return isRestricted(change.value())
+        return Users.isRestricted(change.value())
                 ? AccessWidening.ofRules(
                         owner, rulesOf(before, this::storedRole), rulesOf(change.value(), this::newRole))
-                : List.of(owner + " no longer has rules or roles, so it may do whatever the other ACL rules allow,"
-                        + " or everything if there are none");
-    }
-
-    private static boolean isRestricted(@Nullable JsonObject user) {
-        return !Users.texts(user, Users.RULES).isEmpty()
-                || !Users.texts(user, Users.ROLES).isEmpty();
+                : List.of(
+                        owner
+                                + " no longer has rules or roles, so it may do whatever applies to clients without rules of their own");
     }
 
     private static List<String> rulesOf(@Nullable JsonObject user, Function<String, @Nullable JsonObject> roles) {

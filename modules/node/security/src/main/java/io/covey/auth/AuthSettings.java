@@ -87,15 +87,6 @@ public final class AuthSettings {
         listeners.forEach(ListenerAuthSettings::validate);
         pluginsIn(AuthKeys.PLUGINS);
         listeners.forEach(listener -> pluginsIn(listener.plugins()));
-        if (!hasMethod()
-                && listeners.stream().noneMatch(ListenerAuthSettings::hasOwnMethods)
-                && listeners.stream().allMatch(listener -> listener.allowsAnonymous(allowAnonymous))
-                && configuration.get(AuthKeys.BIND_SESSIONS)) {
-            throw configuration.notAllowed(
-                    AuthKeys.BIND_SESSIONS,
-                    "true",
-                    "false, unless an authentication method such as auth.password-file identifies users");
-        }
         tokenSettings();
         if (has(AuthKeys.HTTP_URL)) {
             HttpSettings.read(configuration, AuthKeys.HTTP);
@@ -316,7 +307,7 @@ public final class AuthSettings {
         AuthProviders.Shared shared = new AuthProviders.Shared(accounts, threads, verified);
         try {
             return new AuthenticatorChain(
-                    new AuthProviders(this, shared, null), configuration.get(AuthKeys.BIND_SESSIONS), tenancy, access);
+                    new AuthProviders(this, shared, null), OwnerNames.of(configuration), tenancy, access);
         } catch (ConfigurationException invalid) { // an embedding program outlives the failed start
             access.close();
             throw invalid;

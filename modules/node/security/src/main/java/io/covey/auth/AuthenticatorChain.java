@@ -90,15 +90,12 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
      */
     record Policy(List<AuthProvider> methods, AnonymousAccess anonymous, boolean userNameIsClientId) {}
 
-    /**
-     * @param providers {@link #close} also shuts down their thread pool
-     * @param bindsSessions whether a session can only be opened by the user who created it
-     */
-    AuthenticatorChain(AuthProviders providers, boolean bindsSessions, Tenancy tenancy, AccessControl access) {
+    /** @param providers {@link #close} also shuts down their thread pool */
+    AuthenticatorChain(AuthProviders providers, OwnerNames owners, Tenancy tenancy, AccessControl access) {
         this.providers = providers;
         this.tenancy = tenancy;
         this.accounts = providers.shared.accounts();
-        this.admission = new ClientAdmission(accounts, tenancy, access, bindsSessions, () -> this.providers);
+        this.admission = new ClientAdmission(accounts, tenancy, access, owners, () -> this.providers);
         this.access = access;
         this.threads = providers.shared.threads();
         refreshLater();
@@ -267,7 +264,7 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
     /** Returns a number that changes whenever credentials may have been revoked. */
     public int revision() {
         int ofFiles = providers.all().stream().mapToInt(AuthProvider::revision).sum();
-        return Objects.hash(generation.get(), ofFiles + tenancy.revision());
+        return Objects.hash(generation.get(), ofFiles + tenancy.revision() + access.revision());
     }
 
     /** Reloads changed files. Thread-safe. */

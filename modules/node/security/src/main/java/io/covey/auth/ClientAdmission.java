@@ -20,6 +20,7 @@ import io.covey.protocol.Identity;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.topic.Namespace;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -31,7 +32,7 @@ final class ClientAdmission {
     private final ClusterAccounts accounts;
     private final Tenancy tenancy;
     private final AccessControl access;
-    private final boolean bindsSessions;
+    private final OwnerNames owners;
     private final Supplier<AuthProviders> providers;
 
     /**
@@ -59,12 +60,12 @@ final class ClientAdmission {
             ClusterAccounts accounts,
             Tenancy tenancy,
             AccessControl access,
-            boolean bindsSessions,
+            OwnerNames owners,
             Supplier<AuthProviders> providers) {
         this.accounts = accounts;
         this.tenancy = tenancy;
         this.access = access;
-        this.bindsSessions = bindsSessions;
+        this.owners = owners;
         this.providers = providers;
     }
 
@@ -114,16 +115,12 @@ final class ClientAdmission {
                         verified.subject,
                         attempt.client,
                         provider == null ? "" : provider.nameFor(attempt.accepted.userName()));
+        AdmittedCredential credential = new AdmittedCredential(attempt, verified, identity.method());
         AuthenticationStep refusal = assigned.refusal() == null
-                ? refusal(verified, attempt.policy)
+                ? refusal(credential, attempt.policy)
                 : AuthenticationStep.refused(ReasonCode.NOT_AUTHORIZED, assigned.refusal());
         if (refusal == null) {
-            admit(
-                    attempt.reply,
-                    attempt.accepted,
-                    verified,
-                    attempt.client,
-                    step -> answer.accept(step.withIdentity(identity)));
+            admit(attempt, credential, step -> answer.accept(step.withIdentity(identity)));
         } else {
             answer.accept(refusal.withIdentity(identity));
         }
@@ -183,14 +180,19 @@ final class ClientAdmission {
         return stored == null ? Map.of() : stored.attributes();
     }
 
-    private @Nullable AuthenticationStep refusal(Verified client, Policy policy) {
+    private @Nullable AuthenticationStep refusal(AdmittedCredential credential, Policy policy) {
+        Verified client = credential.client;
         if (claimsOtherUsersId(client.subject, policy)) {
             return AuthenticationStep.refused(
                     ReasonCode.NOT_AUTHORIZED,
                     "the user name in CONNECT is not the authenticated user, which user-name-as-client-id requires");
         }
         String ban = ban(client);
-        return ban == null ? null : AuthenticationStep.refused(ReasonCode.BANNED, ban);
+        if (ban != null) {
+            return AuthenticationStep.refused(ReasonCode.BANNED, ban);
+        }
+        String noRules = credential.lackOfRules();
+        return noRules == null ? null : AuthenticationStep.refused(ReasonCode.NOT_AUTHORIZED, noRules);
     }
 
     /**
@@ -214,46 +216,89 @@ final class ClientAdmission {
         return ban == null ? tenancy.revocation(namespace, subject.userName()) : ban;
     }
 
-    private void admit(
-            AuthExchange.Reply reply,
-            AuthResult.Accepted accepted,
-            Verified verified,
-            AuthRequest client,
-            Consumer<AuthenticationStep> answer) {
-        ClientIdentity subject = verified.subject;
-        Credential revocable = untilRevoked(accepted.credential(), verified);
-        Credential credential = client.connect().will() == null
-                ? revocable
-                : new WillAcl.Identified(revocable, client.peer().listener(), subject);
-        String sessionUser = bindsSessions ? Objects.requireNonNullElse(subject.userName(), "") : null;
-        access.ofListener(client.peer().listener()).permit(subject, acl -> {
+    private void admit(Attempt attempt, AdmittedCredential credential, Consumer<AuthenticationStep> answer) {
+        Verified verified = credential.client;
+        access.ofListener(credential.listener).permit(verified.subject, acl -> {
             if (acl == null) {
                 answer.accept(AuthenticationStep.refused(
                         ReasonCode.SERVER_UNAVAILABLE,
                         "the authorization service (access.http.url) did not return the client's rules"));
             } else {
                 Permissions permissions = new IsolatedPermissions(acl, verified.namespace);
-                answer.accept(AuthenticationStep.success(reply.data(), permissions, accepted.validMillis())
-                        .identifiedBy(credential, sessionUser));
+                answer.accept(
+                        AuthenticationStep.success(attempt.reply.data(), permissions, attempt.accepted.validMillis())
+                                .identifiedBy(credential, credential.sessionUser()));
             }
         });
     }
 
     /** Extends a provider's credential, so that a ban or a change of the user's rules or attributes also revokes it. */
-    private Credential untilRevoked(Credential credential, Verified client) {
-        return () -> {
+    private final class AdmittedCredential implements Credential {
+        private final Credential ofProvider;
+        private final Verified client;
+        private final String listener;
+        private final String method;
+        private final List<String> sessionNames;
+
+        AdmittedCredential(Attempt attempt, Verified client, String method) {
+            this.ofProvider = attempt.accepted.credential();
+            this.client = client;
+            this.listener = attempt.client.peer().listener();
+            this.method = method;
+            this.sessionNames =
+                    owners.ofSession(client.subject, attempt.client.peer().certificate());
+        }
+
+        @Nullable
+        String lackOfRules() {
+            return access.ofListener(listener).refusal(client.subject, listener, method);
+        }
+
+        @Nullable
+        String sessionUser() {
+            if (!owners.bindsSessions()) {
+                return null;
+            }
+            return sessionNames.isEmpty() ? "" : sessionNames.get(0);
+        }
+
+        private ClusterAccounts.@Nullable User stored() {
+            return tenancy.storedUser(client.subject.userName(), client.namespace, accounts);
+        }
+
+        @Override
+        public @Nullable String revocation() {
             String ban = ban(client);
-            String reason = ban == null ? credential.revocation() : ban;
+            String reason = ban == null ? ofProvider.revocation() : ban;
             if (reason != null) {
                 return reason;
             }
-            ClusterAccounts.User stored = tenancy.storedUser(client.subject.userName(), client.namespace, accounts);
+            ClusterAccounts.User stored = stored();
             if (!Objects.equals(
                     stored == null ? null : stored.rules(),
                     client.subject.attributes().get(ClientIdentity.RULES))) {
                 return "the user's ACL rules have changed";
             }
-            return attributesOf(stored).equals(client.storedAttributes) ? null : "the user's attributes have changed";
-        };
+            return attributesOf(stored).equals(client.storedAttributes)
+                    ? lackOfRules()
+                    : "the user's attributes have changed";
+        }
+
+        @Override
+        public String subject() {
+            return DueMessageAcl.subjectOf(listener, client.subject);
+        }
+
+        @Override
+        public List<String> aliases() {
+            return sessionNames.size() < 2 ? List.of() : sessionNames.subList(1, sessionNames.size());
+        }
+
+        @Override
+        public List<String> principals() {
+            ClusterAccounts.User stored = stored();
+            return owners.ofGroups(
+                    client.subject, client.namespace, sessionNames, stored == null ? List.of() : stored.roles());
+        }
     }
 }

@@ -67,7 +67,7 @@ class AccessRulesTest {
         Permissions ann = permissions(rules, ANN);
 
         assertThat(ann.maySubscribe("$events/#", QoS.AT_MOST_ONCE, false)).isFalse();
-        assertThat(refusals).containsExactly("subscribe $events/# by access.open-events: false");
+        assertThat(refusals).containsExactly("subscribe $events/# by " + WithoutRules.EVENTS_HIDDEN);
         assertThat(ann.maySubscribe("$SYS/#", QoS.AT_MOST_ONCE, false)).isTrue();
         assertThat(ann.mayReceive("$SYS/brokers/n1/clients/c/connected")).isFalse();
         assertThat(List.of("$SYS/broker/uptime", "$aws/things/a", "a")).allMatch(ann::mayReceive);
@@ -103,6 +103,11 @@ class AccessRulesTest {
         assertThat(rights(ann, "b")).containsOnly(true);
 
         rules.change(configuration());
+
+        assertThat(rights(ann, "a")).containsOnly(false);
+        assertThat(rules.refusesWithoutRules()).isTrue();
+
+        rules.change(configuration("access.allow-without-rules=true"));
 
         assertThat(rights(ann, "a")).containsOnly(true);
     }

@@ -8,7 +8,7 @@ import io.covey.access.AccessRules;
 import io.covey.access.DenialListener;
 import io.covey.auth.AuthSettings;
 import io.covey.auth.AuthenticatorChain;
-import io.covey.auth.WillAcl;
+import io.covey.auth.DueMessageAcl;
 import io.covey.auth.hash.PasswordHash;
 import io.covey.auth.hash.ScramHash;
 import io.covey.auth.password.PasswordFile;
@@ -307,7 +307,7 @@ class SpreadUsersTest implements RecordTransport, Administration.Node {
 
         assertThat(reader.sync().join()).isEqualTo(UserLookup.UNAVAILABLE);
         assertThat(connect(name).reason()).isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
-        BooleanSupplier isWillLoaded = new WillAcl(chain).prepare("c", "[\"tcp\", \"" + name + "\", \"\"]");
+        BooleanSupplier isWillLoaded = new DueMessageAcl(chain).prepare("c", "[\"tcp\", \"" + name + "\", \"\"]");
         assertThat(isWillLoaded.getAsBoolean()).isFalse();
         assertThat(reader.hold(name)).failsWithin(Duration.ofMinutes(1));
 

@@ -204,11 +204,11 @@ class StoredRulesTest implements ClusterAccounts {
                     Message will = new Message(
                             "door", new byte[0], QoS.AT_MOST_ONCE, false, Properties.EMPTY, 0, Message.NEVER);
                     requests.clear();
-                    assertThat(new WillAcl(chain).mayPublish("c", subject, will))
+                    assertThat(new DueMessageAcl(chain).mayPublish("c", subject, will))
                             .isTrue();
 
                     store("ann", List.of("deny publish door"));
-                    assertThat(new WillAcl(chain).mayPublish("c", subject, will))
+                    assertThat(new DueMessageAcl(chain).mayPublish("c", subject, will))
                             .isFalse();
                     assertThat(requests).isEmpty();
                 }
@@ -269,9 +269,14 @@ class StoredRulesTest implements ClusterAccounts {
 
     private void assertAgreement(AuthenticatorChain chain, Login login, QoS qos, boolean flag) throws Exception {
         AuthenticationStep step = connect(chain, login);
-        assertThat(step.reason()).isEqualTo(ReasonCode.SUCCESS);
         ClientIdentity client = chain.withStoredRules(new ClientIdentity("c", login.user, "127.0.0.1", Map.of()));
         AccessControl tester = chain.access().ofListener(login.listener);
+        if (step.reason() != ReasonCode.SUCCESS) {
+            assertThat(step.why()).contains("no ACL rule applies");
+            assertThat(TOPICS).noneMatch(topic -> tester.test(client, true, topic, qos, flag)
+                    .allowed());
+            return;
+        }
         for (String topic : TOPICS) {
             assertThat(tester.test(client, true, topic, qos, flag).allowed())
                     .as("%s publishes %s with %s", login, topic, users)

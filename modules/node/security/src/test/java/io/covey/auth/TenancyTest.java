@@ -89,7 +89,9 @@ class TenancyTest implements ClusterAccounts {
     }
 
     private void store(String name, String password, Map<String, String> attributes) {
-        users.put(name, new User(PasswordHash.of(TestLogIn.bytes(password), 4), false, null, false, attributes));
+        users.put(
+                name,
+                new User(PasswordHash.of(TestLogIn.bytes(password), 4), false, null, false, attributes, List.of()));
     }
 
     private AuthenticationStep connect(String listener, String user, String password) throws Exception {

@@ -31,7 +31,10 @@ public final class AclApi {
             boolean overridden,
             @Doc("the ACL file whose rules follow, or the empty string") String file,
             @Doc("the active content of access.file and of the listeners' ACL files") List<AclFile> files,
-            @Doc("the ETag without its quotes, for If-Match") String version) {}
+            @Doc("the ETag without its quotes, for If-Match") String version,
+            @Doc(
+                            "whether clients are refused unless they have a role or rules of their own, because no node-wide rule is left")
+                    boolean refusesWithoutRules) {}
 
     /** An element of {@link Acl#files}. */
     public record AclFile(

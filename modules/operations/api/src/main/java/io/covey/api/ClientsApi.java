@@ -143,6 +143,7 @@ public final class ClientsApi {
     /** The response of {@link #SHOW}. */
     public record Client(
             @JsonUnwrapped ClientSummary summary,
+            @Doc(SessionsApi.BOUND_TO) @Nullable String boundTo,
             Sending sending,
             @Nullable ConnectionView connection,
             @Doc("the first 1,000 subscriptions; `subscriptions` is the total number")
@@ -182,11 +183,12 @@ public final class ClientsApi {
     /** An action on one or more clients. */
     @JsonTypeName("ClientAction")
     public record ActionRequest(
-            @Doc("disconnect closes the connection; end also deletes the session and its queue; purge "
-                            + "deletes the queued messages; subscribe and unsubscribe change a subscription on the "
-                            + "client's behalf, even while it is offline; move transfers the queued messages to another"
-                            + " client")
-                    @OneOf({"disconnect", "end", "purge", "subscribe", "unsubscribe", "move"})
+            @Doc(
+                            "disconnect closes the connection; end also deletes the session and its queue; purge "
+                                    + "deletes the queued messages; subscribe and unsubscribe change a subscription on the "
+                                    + "client's behalf, even while it is offline; move transfers the queued messages to another"
+                                    + " client; bind gives the session to another user; unbind gives it to the next user who connects")
+                    @OneOf({"disconnect", "end", "purge", "subscribe", "unsubscribe", "move", "bind", "unbind"})
                     String action,
             @Doc("for subscribe and unsubscribe: a Topic Filter") @Default("") String filter,
             @Doc("for subscribe: the maximum QoS") @Range(min = 0, max = 2) @Default("1") int qos,
@@ -196,7 +198,8 @@ public final class ClientsApi {
                     @Range(min = 0, max = 2)
                     @Default("0")
                     int retainHandling,
-            @Doc("for move: the client id whose session receives the messages") @Default("") String to) {
+            @Doc("for move: the client id whose session receives the messages; for bind: the new owner") @Default("")
+                    String to) {
         /** Creates an action that has no arguments. */
         public static ActionRequest of(String action) {
             return onFilter(action, "", 1);
@@ -209,6 +212,10 @@ public final class ClientsApi {
 
         public static ActionRequest move(String to) {
             return new ActionRequest("move", "", 1, false, false, 0, to);
+        }
+
+        public static ActionRequest bind(String owner) {
+            return new ActionRequest("bind", "", 1, false, false, 0, owner);
         }
     }
 

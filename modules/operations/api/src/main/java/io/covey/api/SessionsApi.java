@@ -57,6 +57,9 @@ public final class SessionsApi {
             .error(409, "This node is running another import")
             .build(SessionImportRequest.class, SessionsImported.class);
 
+    static final String BOUND_TO =
+            "the only user who may open the session; null if it belongs to the next user who connects";
+
     private SessionsApi() {}
 
     /** The request of {@link #CREATE}. */
@@ -73,10 +76,7 @@ public final class SessionsApi {
                     @OmitIfNull
                     @Nullable
                     Long expirySeconds,
-            @Doc("with auth.bind-sessions, the only user who may open the session; ${clientid} is replaced")
-                    @OmitIfNull
-                    @Nullable
-                    String user,
+            @Doc("the only user who may open the session; ${clientid} is replaced") @OmitIfNull @Nullable String user,
             @Doc("the tenant of the client") @OmitIfNull @Nullable String tenant) {}
 
     /** The response of {@link #CREATE}. */
@@ -168,6 +168,7 @@ public final class SessionsApi {
             String clientId,
             boolean connected,
             @Doc("whether the session was created in advance and has never had a connection") boolean prepared,
+            @Doc(BOUND_TO) @Nullable String boundTo,
             Sending sending,
             @Doc("increases with each connection") long epoch,
             @Doc("where the client is connected; null if it is offline") @Nullable SessionOwner owner,

@@ -96,7 +96,8 @@ public final class UsersApi {
                     @Range(min = 1, max = 1_000_000)
                     @Nullable
                     Integer limit,
-            @Doc("the last name of the previous page") @Nullable String after) {}
+            @Doc("the last name of the previous page") @Nullable String after,
+            @Doc("a role that the users have") @Nullable String role) {}
 
     /** The response of {@link #LIST}. */
     public record UserList(

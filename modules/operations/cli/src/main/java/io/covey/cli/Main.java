@@ -36,6 +36,7 @@ import io.covey.config.ConfigurationLoader;
 import io.covey.config.Spelling;
 import io.covey.observability.BuildInfo;
 import io.covey.server.ServerProcess;
+import io.covey.server.settings.UpgradeNotes;
 import io.covey.storage.StorageException;
 import io.covey.wire.AddressMissingException;
 import io.covey.wire.ListenerFailure;
@@ -341,6 +342,7 @@ public final class Main {
             warnings.forEach(warning -> Terminal.err(spec).println("covey: " + warning));
             Terminal.out(spec).println("# " + options.source().description());
             Terminal.out(spec).print(configuration.describe());
+            UpgradeNotes.of(configuration).forEach(note -> Terminal.out(spec).println("# " + note));
             Terminal.out(spec).flush();
         }
     }

@@ -108,7 +108,10 @@ final class CoveyServer {
         AuthenticatorChain chain = node.settings
                 .auth()
                 .open(
-                        AccessRules.open(node.settings.configuration(), node.metrics::reportNotPermitted),
+                        AccessRules.open(
+                                node.settings.configuration(),
+                                node.metrics::reportNotPermitted,
+                                node.administration.state().aclHistory()),
                         node.passwords,
                         node.administration.state());
         node.authenticatorChain = chain;

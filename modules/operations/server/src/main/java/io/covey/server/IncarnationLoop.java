@@ -1,6 +1,6 @@
 package io.covey.server;
 
-import io.covey.auth.WillAcl;
+import io.covey.auth.DueMessageAcl;
 import io.covey.broker.Node;
 import io.covey.broker.memory.MemoryKind;
 import io.covey.broker.spi.Authenticator;
@@ -132,7 +132,7 @@ final class IncarnationLoop implements Drain {
         current.setName(node.settings.nodeName());
         current.state().setConfigured(false);
         current.state().setCatchingUp(true);
-        current.authorizeWills(new WillAcl(Objects.requireNonNull(node.authenticatorChain)));
+        current.authorizeDueMessages(new DueMessageAcl(Objects.requireNonNull(node.authenticatorChain)));
         current.validateWith(node.validations::newValidator);
         node.running.use(current, loops.loops());
         current.shareQueueSpace(this::queueSpace);

@@ -44,6 +44,7 @@ class ManagementApiTest {
                 List.of(
                         "auth.password-file=" + users,
                         "auth.allow-anonymous=true",
+                        "access.allow-without-rules=true",
                         "bridges.copy.address=127.0.0.1:" + remote.getLocalPort(),
                         "bridges.copy.topics=copy/bridged out 1",
                         "tenancy.attribute=tenant",

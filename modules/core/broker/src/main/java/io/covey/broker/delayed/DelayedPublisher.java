@@ -1,5 +1,6 @@
 package io.covey.broker.delayed;
 
+import io.covey.broker.lane.Lanes;
 import io.covey.broker.publish.Admission;
 import io.covey.broker.publish.InternalPublisher;
 import io.covey.broker.publish.Publication;
@@ -7,12 +8,17 @@ import io.covey.broker.publish.RejectionPolicy;
 import io.covey.broker.publish.SinkInput;
 import io.covey.broker.runtime.ShardLimits;
 import io.covey.broker.spi.MessageSource;
+import io.covey.broker.waiting.PendingAuthorizations;
 import io.covey.broker.waiting.WaitingPublish;
 import io.covey.bucket.command.DeduplicationId;
+import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.command.OutboxEffect;
+import io.covey.bucket.command.Result;
 import io.covey.bucket.model.DelayedMessage;
 import io.covey.bucket.model.DropReport.Cause;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.model.event.DeliveryOutcome;
+import io.covey.bucket.model.event.TrackedMessage;
 import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
@@ -27,23 +33,39 @@ import org.jspecify.annotations.Nullable;
  * quota rejects is retried. Bounded by the outboxes. Confined to the shard's event loop.
  */
 public final class DelayedPublisher {
+    private static final int OUTCOME_RETRY_MICROS = 500_000;
+
     private final InternalPublisher.Context context;
     private final ShardLimits limits;
     private final Admission admission;
+    private final Lanes lanes;
+    private final PendingAuthorizations unauthorized;
     private final Map<String, ClientQueue> queues = new HashMap<>();
 
     private record DueMessage(OutboxEffect.PublishDelayed effect, Runnable done) {}
 
-    public DelayedPublisher(InternalPublisher.Context context, ShardLimits limits, Admission admission) {
+    public DelayedPublisher(InternalPublisher.Context context, ShardLimits limits, Admission admission, Lanes lanes) {
+        this.lanes = lanes;
         this.context = context;
         this.limits = limits;
         this.admission = admission;
+        this.unauthorized = new PendingAuthorizations(context.loop(), context.status(), blocked -> {});
     }
 
     /** Publishes a message behind its client's earlier ones. {@code done} runs when no receiver needs a retry. */
     public void publish(DeduplicationId origin, OutboxEffect.PublishDelayed effect, Runnable done) {
-        queues.computeIfAbsent(effect.delayed().clientId(), ClientQueue::new)
-                .publish(origin, new DueMessage(effect, done));
+        DelayedMessage delayed = effect.delayed();
+        String clientId = delayed.clientId();
+        unauthorized.add(
+                clientId,
+                delayed.message().topic(),
+                admission.prepareDue(clientId, delayed.subject()),
+                () -> queues.computeIfAbsent(clientId, ClientQueue::new).publish(origin, new DueMessage(effect, done)));
+    }
+
+    /** Returns the topic of a client's due message that waits for its stored user, or the empty string. */
+    public String awaitingUser(String clientId) {
+        return unauthorized.waitingTopic(clientId);
     }
 
     /** Returns a client's oldest due message that waits, or null. */
@@ -55,6 +77,24 @@ public final class DelayedPublisher {
     /** Drops all queued messages, because the incarnation is over. They stay in their outboxes. */
     public void close() {
         queues.clear();
+        unauthorized.close();
+    }
+
+    /** Gives a denied message its delivery receipt [one outcome]. */
+    private void reportDenial(Message message, DeduplicationId origin, Runnable done) {
+        DeliveryOutcome outcome = new DeliveryOutcome(TrackedMessage.of(message), "", Cause.DELAYED_DENIED.reason());
+        lanes.lane(lanes.partitionOfTopic(message.topic()))
+                .submit(new EventCommand.ReportOutcome("", outcome, origin.loss()), true, result -> {
+                    if (result instanceof Result.QuotaExceeded) {
+                        context.loop().schedule(OUTCOME_RETRY_MICROS, () -> {
+                            if (context.status().mayServe()) {
+                                reportDenial(message, origin, done);
+                            }
+                        });
+                    } else {
+                        done.run();
+                    }
+                });
     }
 
     /** The due messages of one client. */
@@ -71,13 +111,18 @@ public final class DelayedPublisher {
 
         void publish(DeduplicationId origin, DueMessage due) {
             messages.put(origin.number(), due);
-            Publication publication = admission.admit(
-                    MessageSource.DELAYED, this, due.effect.delayed().message(), clientId, origin.number(), origin);
+            DelayedMessage delayed = due.effect.delayed();
+            Publication publication = admission.admitDue(
+                    MessageSource.DELAYED, this, delayed.message(), clientId, delayed.subject(), origin);
             if (publication.violation() == null) {
                 add(publication);
             } else {
                 messages.remove(origin.number());
-                context.loop().atEndOfTurn(due.done);
+                if (publication.message.isTracked() && Admission.isDenied(publication)) {
+                    reportDenial(publication.message, origin, due.done);
+                } else {
+                    context.loop().atEndOfTurn(due.done);
+                }
             }
             resume();
         }

@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * What the messages of one client wait for on one shard.
  *
- * @param unauthorizedWill the topic of a will that waits for its stored user, or the empty string
+ * @param unauthorized the topic of a will or a delayed message that waits for its stored user, or the empty string
  * @param fullReaders the sessions, groups and sinks that are full of delivery receipts
  */
-public record ClientWaits(String unauthorizedWill, List<WaitingPublish> publishes, List<String> fullReaders) {}
+public record ClientWaits(String unauthorized, List<WaitingPublish> publishes, List<String> fullReaders) {}

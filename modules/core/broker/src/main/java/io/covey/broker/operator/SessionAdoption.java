@@ -13,6 +13,7 @@ import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.Subscription;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -77,7 +78,8 @@ final class SessionAdoption {
                         each.separateCopy(),
                         each.queuesQos0()))
                 .toList();
-        send(to, new Command.PrepareSession(to, Math.max(1, old.expirySeconds()), "", scoped), result -> {
+        String user = Objects.requireNonNullElse(old.user(), Command.OpenSession.ANONYMOUS);
+        send(to, new Command.PrepareSession(to, Math.max(1, old.expirySeconds()), user, scoped), result -> {
             if (!(result instanceof Result.SessionPrepared prepared)) {
                 done.accept("the cluster has no capacity for another session");
             } else if (!prepared.subscribed()) {

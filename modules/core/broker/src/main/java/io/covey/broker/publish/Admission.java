@@ -6,16 +6,14 @@ import io.covey.broker.runtime.DropReporter;
 import io.covey.broker.runtime.ShardLimits;
 import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.spi.ClientName;
+import io.covey.broker.spi.DueMessageAuthorizer;
 import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.Tracer;
-import io.covey.broker.spi.WillAuthorizer;
 import io.covey.broker.tenant.Remainder;
 import io.covey.broker.waiting.PublishWait;
 import io.covey.bucket.command.DeduplicationId;
-import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.model.DropReport.Cause;
 import io.covey.bucket.model.QuotaReason;
-import io.covey.bucket.model.Will;
 import io.covey.connection.publish.DelayedTopic;
 import io.covey.connection.publish.PublishChecks;
 import io.covey.connection.settings.SessionSettings;
@@ -40,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * reports it to metrics and traces. A new rule belongs in {@link #validate}. Confined to the shard's event loop.
  */
 public final class Admission {
-    private static final Violation WILL_DENIED = new Violation(ReasonCode.NOT_AUTHORIZED, "the ACL denies the will");
+    private static final Violation DENIED = new Violation(ReasonCode.NOT_AUTHORIZED, "the ACL denies the topic");
 
     /** The publisher of client events in the traffic statistics. */
     private static final String EVENTS = "$events";
@@ -52,7 +50,7 @@ public final class Admission {
     private final DropReporter drops;
     private final ActiveTracer tracing;
     private final PublishFeatures features;
-    private volatile WillAuthorizer wills = (clientId, subject, will) -> true;
+    private volatile DueMessageAuthorizer dueMessages = (clientId, subject, message) -> true;
     private volatile @Nullable MessageValidator validator;
 
     public Admission(
@@ -72,9 +70,9 @@ public final class Admission {
         this.tracing = tracing;
     }
 
-    /** Sets the ACL for wills that are due. Thread-safe. */
-    public void authorizeWills(WillAuthorizer authorizer) {
-        wills = authorizer;
+    /** Sets the ACL for wills and delayed messages that are due. Thread-safe. */
+    public void authorizeDueMessages(DueMessageAuthorizer authorizer) {
+        dueMessages = authorizer;
     }
 
     /** Sets the validator of message content. Thread-safe. */
@@ -207,27 +205,42 @@ public final class Admission {
         return admit(create(source, owner, capExpiry(message), publisher, token, origin));
     }
 
-    /** Returns a test of whether {@link #admitWill} can decide; see {@link WillAuthorizer#prepare}. */
-    public BooleanSupplier prepareWill(OutboxEffect.PublishWill will) {
-        Will.Sender sender = will.sender();
-        return sender == null || sender.subject().isEmpty()
-                ? () -> true
-                : wills.prepare(will.clientId(), sender.subject());
+    /** Returns a test of whether {@link #admitDue} can decide; see {@link DueMessageAuthorizer#prepare}. */
+    public BooleanSupplier prepareDue(String clientId, String subject) {
+        return subject.isEmpty() ? () -> true : dueMessages.prepare(clientId, subject);
     }
 
-    /** Admits the will of an outbox entry, if the current ACL allows it. The caller must not start it if it has a violation. */
-    public Publication admitWill(PublicationOwner owner, OutboxEffect.PublishWill will, DeduplicationId origin) {
-        Publication publication =
-                create(MessageSource.WILL, owner, capExpiry(will.message()), will.clientId(), origin.number(), origin);
-        Will.Sender sender = will.sender();
-        if (sender == null
-                || sender.subject().isEmpty()
-                || wills.mayPublish(will.clientId(), sender.subject(), will.message())) {
+    /**
+     * Admits the will or the delayed message of an outbox entry, if the current ACL allows it. The caller must not start it
+     * if it has a violation.
+     *
+     * @param subject the client's {@code Credential.subject}, or the empty string
+     */
+    public Publication admitDue(
+            MessageSource source,
+            PublicationOwner owner,
+            Message message,
+            String clientId,
+            String subject,
+            DeduplicationId origin) {
+        Publication publication = create(source, owner, capExpiry(message), clientId, origin.number(), origin);
+        if (subject.isEmpty() || dueMessages.mayPublish(clientId, subject, message)) {
             return admit(publication);
         }
-        publication.violation = WILL_DENIED;
-        drops.report(Cause.WILL_DENIED, MessageSource.WILL, publication.publisher, publication.message);
-        return publication;
+        drops.report(
+                source == MessageSource.WILL ? Cause.WILL_DENIED : Cause.DELAYED_DENIED,
+                source,
+                clientId,
+                publication.message);
+        Publication denied =
+                features.receipts().stamp(publication, limits.sessionSettings().extensions());
+        denied.violation = DENIED;
+        return denied;
+    }
+
+    /** Returns whether the ACL has denied a result of {@link #admitDue}. */
+    public static boolean isDenied(Publication publication) {
+        return DENIED.equals(publication.violation);
     }
 
     private Publication admit(Publication received) {

@@ -23,6 +23,7 @@ import io.covey.bucket.command.DelayedCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.DelayedMessage;
 import io.covey.bucket.model.DropReport.Cause;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.connection.spi.PublishHandler;
@@ -454,7 +455,10 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
                         publication.publisher,
                         shard.status.encodeSender(client.identity(), settings),
                         client.remoteAddress(),
-                        publication.message),
+                        publication.message,
+                        shard.status.hasFormat(FormatVersion.DELAYED_SUBJECTS)
+                                ? session.credential().subject()
+                                : ""),
                 publication.delaySeconds,
                 settings.extensions().delayed().partitionMessagesMax(),
                 origin);

@@ -1,6 +1,7 @@
 package io.covey.broker.registry;
 
 import io.covey.broker.lane.Lane;
+import io.covey.connection.spi.Credential;
 import io.covey.protocol.ReasonCode;
 import io.covey.routing.Subscriber;
 
@@ -21,6 +22,9 @@ public interface SessionHandle extends Subscriber, ObservedClient {
     long epoch();
 
     long incarnation();
+
+    /** Returns what the client has authenticated with. */
+    Credential credential();
 
     boolean isOpen();
 

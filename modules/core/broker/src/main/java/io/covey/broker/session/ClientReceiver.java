@@ -12,11 +12,14 @@ import io.covey.broker.subscribe.ConnectionSubscriptions;
 import io.covey.broker.subscribe.SubscribingClient;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.GroupClaim;
 import io.covey.connection.delivery.OutboundDeliveries;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
+import io.covey.protocol.topic.Namespace;
+import io.covey.routing.Subscription;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -182,5 +185,23 @@ public final class ClientReceiver implements SubscribingClient, GroupMember {
     @Override
     public void groupBehind() {
         progress.behind(clientId(), session.protocol().canSendNow(), clock.nowMillis());
+    }
+
+    @Override
+    public GroupClaim claim(Subscription subscription) {
+        return new GroupClaim(
+                session.credential().principals(),
+                session.opening().permissions().mayJoinForeign(subscription.filter(), subscription.qos()));
+    }
+
+    @Override
+    public void reportForeignGroup(String filter) {
+        session.opening().permissions().reportForeignGroup(filter);
+        session.protocolEffects().reportNotSubscribed(ReasonCode.NOT_AUTHORIZED, Namespace.local(filter));
+    }
+
+    @Override
+    public void withdraw(String filter) {
+        subscriptions.withdraw(List.of(filter));
     }
 }

@@ -20,12 +20,14 @@ import io.covey.connection.Connection;
 import io.covey.connection.spi.AuthenticationStep;
 import io.covey.connection.spi.Credential;
 import io.covey.connection.spi.OpenRequest;
+import io.covey.connection.spi.Permissions;
 import io.covey.control.EventLoop;
 import io.covey.protocol.Identity;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.Auth;
 import io.covey.protocol.packet.Connect;
 import io.covey.routing.ShardAddress;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +64,7 @@ public final class SessionOpener {
     private ReasonCode authenticationResult = ReasonCode.CONTINUE_AUTHENTICATION;
 
     private Credential credential = Credential.IRREVOCABLE;
+    private Permissions permissions = Permissions.ALL;
     private @Nullable String sessionUser;
     private Identity identity = Identity.NONE;
     private long kickedUpTo = -1;
@@ -145,6 +148,15 @@ public final class SessionOpener {
         return identity;
     }
 
+    Credential credential() {
+        return credential;
+    }
+
+    /** Returns the permissions of the last successful authentication, also before the session is open. */
+    Permissions permissions() {
+        return permissions;
+    }
+
     /** Returns the identity in the form that buckets store. */
     String storedIdentity() {
         return status.encode(identity);
@@ -173,6 +185,7 @@ public final class SessionOpener {
             }
             if (step.reason() == ReasonCode.SUCCESS) {
                 credential = step.credential();
+                permissions = step.permissions();
                 sessionUser = step.sessionUser();
                 if (closeIfRevoked()) { // revoked while the authenticator was checking it
                     return;
@@ -292,7 +305,8 @@ public final class SessionOpener {
                 Command.OpenSession.NO_TICKET,
                 output.queueLimits(),
                 sessionUser,
-                client.takeDetails()));
+                client.takeDetails(),
+                sessionUser != null && status.hasFormat(FormatVersion.OWNERS) ? credential.aliases() : List.of()));
     }
 
     private @Nullable Will withSender(@Nullable Will will) {
@@ -337,9 +351,7 @@ public final class SessionOpener {
             refuse(ReasonCode.QUOTA_EXCEEDED);
         } else if (result instanceof Result.BoundToOtherUser) {
             client.finish();
-            refusal =
-                    "the session of this client id belongs to another user (auth.bind-sessions); use another client id,"
-                            + " or delete the session";
+            refusal = "the session of this client id belongs to another user";
             refuse(ReasonCode.NOT_AUTHORIZED); // [MQTT-3.1.4-2]
         } else if (result instanceof Result.ConnectedElsewhere occupied && connection.wantsSession()) {
             beginWaiting();

@@ -27,6 +27,7 @@ import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.event.ClientDetails;
 import io.covey.connection.Connection;
 import io.covey.connection.delivery.OutboundDeliveries;
+import io.covey.connection.spi.Credential;
 import io.covey.connection.spi.DisconnectInfo;
 import io.covey.connection.spi.OpenRequest;
 import io.covey.protocol.ReasonCode;
@@ -153,6 +154,10 @@ public final class ShardConnection
         return pipeline.waiting();
     }
 
+    ClientEffects protocolEffects() {
+        return effects;
+    }
+
     PublishPipeline pipeline() {
         return pipeline;
     }
@@ -202,6 +207,11 @@ public final class ShardConnection
     @Override
     public BrokerEvents events() {
         return events;
+    }
+
+    @Override
+    public Credential credential() {
+        return opening.credential();
     }
 
     @Override

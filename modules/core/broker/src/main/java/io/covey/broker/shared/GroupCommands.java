@@ -3,13 +3,16 @@ package io.covey.broker.shared;
 import io.covey.broker.lane.Lanes;
 import io.covey.broker.runtime.ShardLimits;
 import io.covey.broker.spi.SharedPolicies;
+import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
+import io.covey.bucket.model.GroupClaim;
 import io.covey.bucket.model.SharedPolicy;
 import io.covey.connection.delivery.OutboundDeliveries;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.Subscription;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the commands of this shard's members to the buckets of their Shared Subscriptions. Confined to the shard's
@@ -38,7 +41,12 @@ public final class GroupCommands {
     }
 
     /** Adds a member to a group, or marks it as online. */
-    void join(GroupMember connection, Subscription subscription, long completed, Consumer<? super Result> joined) {
+    void join(
+            GroupMember connection,
+            Subscription subscription,
+            long completed,
+            @Nullable GroupClaim claim,
+            Consumer<? super Result> joined) {
         String filter = subscription.filter();
         SharedPolicy policy = policies.policy(filter);
         submit(
@@ -54,7 +62,8 @@ public final class GroupCommands {
                         room(connection, policy),
                         completed,
                         policy,
-                        packetBytesMax(connection)),
+                        packetBytesMax(connection),
+                        claim),
                 joined);
     }
 
@@ -73,7 +82,7 @@ public final class GroupCommands {
         return limit < limits.sessionSettings().packets().bytesMax() ? (int) limit : SharedCommand.Join.ANY_SIZE;
     }
 
-    void submit(String filter, SharedCommand command, Consumer<? super Result> handler) {
+    void submit(String filter, Command command, Consumer<? super Result> handler) {
         lanes.lane(lanes.partitionOfShared(filter)).submit(command, true, handler);
     }
 }

@@ -479,8 +479,8 @@ final class GroupConsumer {
         return true;
     }
 
-    private static boolean accepts(Delivery delivery, LentDeliveries client) {
-        return client.mayReceive(delivery.message().topic()) && client.fits(delivery);
+    private boolean accepts(Delivery delivery, LentDeliveries client) {
+        return client.mayReceive(subscription.filter(), delivery.message().topic()) && client.fits(delivery);
     }
 
     /** Returns a message that the client cannot take, with the later ones of its queue, which must not overtake it. */

@@ -2,8 +2,10 @@ package io.covey.broker.shared;
 
 import io.covey.broker.delivery.QueueConsumer;
 import io.covey.broker.delivery.Receiver;
+import io.covey.bucket.model.GroupClaim;
 import io.covey.connection.delivery.LentDeliveries;
 import io.covey.connection.delivery.OutboundDeliveries;
+import io.covey.routing.Subscription;
 import org.jspecify.annotations.Nullable;
 
 /** A connection as a member of Shared Subscriptions. */
@@ -29,4 +31,13 @@ public interface GroupMember extends Receiver {
 
     /** Closes the connection, because the client has exceeded the acknowledgement timeout of this group. */
     void closeForAckTimeout(String filter, String topic);
+
+    /** Returns the client's claim to a group. */
+    GroupClaim claim(Subscription subscription);
+
+    /** Reports that a group belongs to another user. */
+    void reportForeignGroup(String filter);
+
+    /** Removes a stored subscription to a group that has never admitted the session. */
+    void withdraw(String filter);
 }

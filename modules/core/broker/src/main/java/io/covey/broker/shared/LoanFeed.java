@@ -292,7 +292,7 @@ final class LoanFeed {
     }
 
     Rejections rejections() {
-        rejections = rejections == null ? new Rejections() : rejections;
+        rejections = rejections == null ? new Rejections(queue().name()) : rejections;
         return rejections;
     }
 

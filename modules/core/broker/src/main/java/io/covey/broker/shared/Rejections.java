@@ -14,15 +14,20 @@ final class Rejections {
     /** How many topics are authorized again per check. */
     private static final int CHECKED_MAX = 16;
 
+    private final String group;
     private final ArrayDeque<String> topics = new ArrayDeque<>();
     private final Set<String> unreported = new LinkedHashSet<>();
     private boolean cleared;
     private long packetBytesMax = Long.MAX_VALUE;
 
+    Rejections(String group) {
+        this.group = group;
+    }
+
     /** Records why the client cannot take a message, if it cannot. */
     void examine(Delivery delivery, LentDeliveries client) {
         Message message = delivery.message();
-        if (!client.mayReceive(message.topic())) {
+        if (!client.mayReceive(group, message.topic())) {
             if (topics.size() >= LoanReport.DENIED_TOPICS_MAX) {
                 clear();
             }
@@ -48,7 +53,7 @@ final class Rejections {
         for (int i = Math.min(topics.size(), thorough ? CHECKED_MAX : 1); i > 0; i--) {
             String topic = topics.remove();
             topics.add(topic);
-            if (client.mayReceive(topic)) {
+            if (client.mayReceive(group, topic)) {
                 clear();
                 return true;
             }

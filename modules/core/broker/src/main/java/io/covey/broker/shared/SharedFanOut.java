@@ -257,12 +257,10 @@ public final class SharedFanOut {
     private boolean deliveredByKey(Forwarded passed, int slot) {
         LocalSubscriptions.SharedMember<Receiver> member = subscriptions.heaviestShared(
                 passed.filter,
-                each -> meets(each, Requirement.LARGE_ENOUGH, passed.message)
+                each -> meets(each, Requirement.LARGE_ENOUGH, passed)
                         ? SharedStrategy.weight(each.clientId().hashCode(), slot)
                         : Long.MIN_VALUE);
-        return member != null
-                && meets(member.session(), Requirement.LARGE_ENOUGH, passed.message)
-                && buffered(passed, member);
+        return member != null && meets(member.session(), Requirement.LARGE_ENOUGH, passed) && buffered(passed, member);
     }
 
     private static DeduplicationId ofGroup(DeduplicationId origin, String filter) {
@@ -274,12 +272,12 @@ public final class SharedFanOut {
         Message message = passed.message;
         boolean above0 = message.qos() != QoS.AT_MOST_ONCE;
         LocalSubscriptions.SharedMember<Receiver> member = subscriptions.nextShared(
-                passed.filter, above0, each -> meets(each, Requirement.IDLE_AND_LARGE_ENOUGH, message));
+                passed.filter, above0, each -> meets(each, Requirement.IDLE_AND_LARGE_ENOUGH, passed));
         if (member != null && delivered(passed, member)) {
             return true;
         }
         for (int i = 0; i < ATTEMPTS_MAX; i++) {
-            member = subscriptions.nextShared(passed.filter, above0, each -> meets(each, required, message));
+            member = subscriptions.nextShared(passed.filter, above0, each -> meets(each, required, passed));
             if (member == null) {
                 return false;
             }
@@ -291,9 +289,11 @@ public final class SharedFanOut {
         return false;
     }
 
-    private boolean meets(Receiver member, Requirement required, Message message) {
+    private boolean meets(Receiver member, Requirement required, Forwarded passed) {
+        Message message = passed.message;
         OutboundDeliveries client = member.deliveries();
         return client != null
+                && client.permissions().mayConsume(passed.filter)
                 && switch (required) {
                     case IDLE_AND_LARGE_ENOUGH -> client.canSendNow() && client.acceptsShared(message);
                     case FAST_AND_LARGE_ENOUGH -> client.acceptsShared(message) && !legacy.isSlow(client);
@@ -409,8 +409,8 @@ public final class SharedFanOut {
      * Buffers a QoS 0 message for one of this shard's members when none is writable, within that connection's limits.
      */
     private boolean awaitsReader(Forwarded passed) {
-        LocalSubscriptions.SharedMember<Receiver> member = subscriptions.nextShared(
-                passed.filter, false, each -> each.session().isOpen());
+        LocalSubscriptions.SharedMember<Receiver> member =
+                subscriptions.nextShared(passed.filter, false, each -> meets(each, Requirement.NONE, passed));
         return member != null && buffered(passed, member);
     }
 

@@ -1,8 +1,11 @@
 package io.covey.broker.shared;
 
 import io.covey.broker.lane.Lane;
+import io.covey.bucket.command.GroupCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
+import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.GroupClaim;
 import io.covey.connection.delivery.LentDeliveries;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.topic.TopicFilters;
@@ -27,6 +30,9 @@ public final class SharedMemberships {
     /** The delay of another join while the parts of an earlier group with the same filter are being deleted. */
     private static final int JOIN_RETRY_MICROS = 20_000;
 
+    /** How often a member that has joined during a rolling upgrade checks whether groups have owners yet. */
+    private static final int CLAIM_POLL_MICROS = 1_000_000;
+
     private final GroupMember connection;
     private final GroupCommands groups;
     private final GroupConsumers shard;
@@ -37,6 +43,7 @@ public final class SharedMemberships {
     private List<GroupConsumer> active = List.of();
 
     private boolean pumping;
+    private boolean awaitsOwners;
     /** Allocated on first use. */
     private @Nullable ConnectionLoans loans;
     /** The subscriptions that need the next tick, or null if the connection has not requested one. */
@@ -52,7 +59,7 @@ public final class SharedMemberships {
     public void present(List<Subscription> subscriptions, List<Result.ShareProgress> shares) {
         for (Subscription subscription : subscriptions) {
             if (TopicFilters.isShared(subscription.filter())) {
-                join(subscription, completed(subscription.filter(), shares), result -> {});
+                join(subscription, completed(subscription.filter(), shares), false, withdrawIfForeign(subscription));
             }
         }
         if (!shares.isEmpty()) {
@@ -105,17 +112,57 @@ public final class SharedMemberships {
         return UNKNOWN;
     }
 
+    /** Returns whether a subscription is to a group that the client may join only if {@link #checkOwner} agrees. */
+    public boolean dependsOnOwner(Subscription subscription) {
+        return TopicFilters.isShared(subscription.filter())
+                && shard.hasFormat(FormatVersion.OWNERS)
+                && !connection.claim(subscription).granted();
+    }
+
+    /**
+     * Tests whether a group admits the client. A join tests that too, but the subscription would get the group's QoS 0
+     * messages until the join is rejected.
+     */
+    public void checkOwner(Subscription subscription, Consumer<Boolean> admitted) {
+        String filter = subscription.filter();
+        groups.submit(
+                filter,
+                new GroupCommand.CheckClaim(
+                        filter,
+                        connection.clientId(),
+                        connection.session().incarnation(),
+                        connection.claim(subscription)),
+                result -> admitted.accept(!reportIfForeign(filter, result)));
+    }
+
+    private boolean reportIfForeign(String filter, Result result) {
+        boolean isForeign = result instanceof Result.BoundToOtherUser;
+        if (isForeign) {
+            connection.reportForeignGroup(filter);
+        }
+        return isForeign;
+    }
+
+    private Consumer<Result> withdrawIfForeign(Subscription subscription) {
+        return result -> {
+            if (reportIfForeign(subscription.filter(), result)) {
+                connection.withdraw(subscription.filter());
+            }
+        };
+    }
+
     /**
      * Joins a group.
      *
-     * @param rejected runs if the group's bucket is full
+     * @param byOperator whether an operator or the configuration has asked for it, so that the owner does not matter
+     * @param rejected gets the reason if the group's bucket is full, or the group belongs to another user
      * @param live runs afterwards, or when all later publishes reach the group [routes active before SUBACK]
      * @return what to run when a persistent session has stored the subscription. A new member sends nothing until then:
      *     the session could decline one transfer and accept the next [message ordering]
      */
-    public Runnable join(Subscription subscription, Runnable rejected, Runnable live) {
+    public Runnable join(Subscription subscription, boolean byOperator, Consumer<ReasonCode> rejected, Runnable live) {
         boolean isNew = !subscribed.containsKey(subscription.filter());
-        GroupConsumer consumer = join(subscription, UNKNOWN, waiter(subscription.filter(), rejected, live));
+        GroupConsumer consumer = join(subscription, UNKNOWN, byOperator, waiter(subscription.filter(), rejected, live));
         consumer.awaitsSession |= isNew && connection.persistent();
         return () -> {
             consumer.awaitsSession = false;
@@ -123,13 +170,15 @@ public final class SharedMemberships {
         };
     }
 
-    private Lane.RouteWaiter waiter(String filter, Runnable rejected, Runnable live) {
+    private Lane.RouteWaiter waiter(String filter, Consumer<ReasonCode> rejected, Runnable live) {
         boolean[] fenced = {false};
         return new Lane.RouteWaiter(
                 result -> {
                     fenced[0] = result instanceof Result.Fenced;
                     if (result instanceof Result.QuotaExceeded) {
-                        rejected.run();
+                        rejected.accept(ReasonCode.QUOTA_EXCEEDED);
+                    } else if (reportIfForeign(filter, result)) {
+                        rejected.accept(ReasonCode.NOT_AUTHORIZED);
                     }
                 },
                 () -> {
@@ -141,24 +190,53 @@ public final class SharedMemberships {
                 });
     }
 
-    private void joinAgain(String filter, Runnable rejected, Runnable live) {
+    private void joinAgain(String filter, Consumer<ReasonCode> rejected, Runnable live) {
         GroupConsumer consumer = subscribed.get(filter);
         if (consumer == null || !connection.session().isOpen()) {
             live.run();
         } else {
-            join(consumer.subscription(), rejected, live);
+            join(consumer.subscription(), false, rejected, live);
         }
     }
 
-    private GroupConsumer join(Subscription subscription, long completed, Consumer<? super Result> joined) {
+    private GroupConsumer join(
+            Subscription subscription, long completed, boolean byOperator, Consumer<? super Result> joined) {
         String filter = subscription.filter();
         subscribed = subscribed.isEmpty() ? new LinkedHashMap<>(2) : subscribed;
         GroupConsumer consumer =
                 subscribed.computeIfAbsent(filter, key -> new GroupConsumer(this, connection, shard, subscription));
         consumer.replace(subscription);
-        groups.join(connection, subscription, completed, joined);
+        groups.join(connection, subscription, completed, claim(subscription, byOperator), joined);
         consumer.attach();
         return consumer;
+    }
+
+    private @Nullable GroupClaim claim(Subscription subscription, boolean byOperator) {
+        if (!shard.hasFormat(FormatVersion.OWNERS)) {
+            awaitOwners();
+            return null;
+        }
+        GroupClaim claim = connection.claim(subscription);
+        return byOperator ? new GroupClaim(claim.principals(), true) : claim;
+    }
+
+    /** Joins again when the upgrade is complete. Otherwise the next client to join would become the groups' owner. */
+    private void awaitOwners() {
+        if (awaitsOwners) {
+            return;
+        }
+        awaitsOwners = true;
+        shard.loop.schedule(CLAIM_POLL_MICROS, () -> {
+            awaitsOwners = false;
+            if (!hasGroups() || !connection.session().isOpen()) {
+                return;
+            }
+            if (shard.hasFormat(FormatVersion.OWNERS)) {
+                subscribed.values().forEach(consumer -> rejoin(consumer.subscription()));
+            } else {
+                awaitOwners();
+            }
+        });
     }
 
     /** Returns whether the connection has a Shared Subscription. */
@@ -167,7 +245,7 @@ public final class SharedMemberships {
     }
 
     void rejoin(Subscription subscription) {
-        groups.join(connection, subscription, UNKNOWN, result -> {});
+        groups.join(connection, subscription, UNKNOWN, claim(subscription, false), withdrawIfForeign(subscription));
     }
 
     /** Sends the lent messages that the client can take now. Call it whenever it may have gained capacity. */

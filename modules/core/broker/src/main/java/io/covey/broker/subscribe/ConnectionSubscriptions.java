@@ -160,7 +160,7 @@ public final class ConnectionSubscriptions {
     }
 
     /** Removes subscriptions that could not be completed. */
-    void withdraw(List<String> filters) {
+    public void withdraw(List<String> filters) {
         filters.forEach(filter -> {
             memberships.leave(filter);
             table.remove(connection, filter);

@@ -20,8 +20,9 @@ import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.Subscription;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -57,13 +58,14 @@ final class SubscribeFlow {
     private Runnable active = () -> {};
 
     private int awaitingRoutes;
-    private int passingOverReads;
+    /** The retained messages to pass over and the owners of groups that are being read, before the first step. */
+    private int lookups;
     /** The number of live retained messages that had arrived when the SUBSCRIBE began. */
     private final long arrivalsBefore;
 
     private boolean answered;
-    /** Shared Subscriptions that were rejected because their buckets are full. */
-    private final Set<String> refused = new LinkedHashSet<>();
+    /** The Shared Subscriptions whose groups have rejected the client, with the reason. */
+    private final Map<String, ReasonCode> refused = new LinkedHashMap<>();
 
     /** Lets the joined groups deliver, once the subscriptions are stored. */
     private final List<Runnable> joined = new ArrayList<>(0);
@@ -114,21 +116,41 @@ final class SubscribeFlow {
         List<Subscription> passingOver = subscriptions.stream()
                 .filter(each -> each.retainHandling() == 2 && passesOver(each.filter()))
                 .toList();
-        if (passingOver.isEmpty()) {
+        List<Subscription> owned = isOfOperator()
+                ? List.of()
+                : subscriptions.stream().filter(memberships::dependsOnOwner).toList();
+        lookups = passingOver.size() + owned.size();
+        if (lookups == 0) {
             begin();
             return;
         }
         Runnable looked = pipeline.holdBackAll();
-        passingOverReads = passingOver.size();
+        for (Subscription each : owned) {
+            memberships.checkOwner(each, admitted -> {
+                if (!admitted) {
+                    refused.put(each.filter(), ReasonCode.NOT_AUTHORIZED);
+                }
+                lookedUp(looked);
+            });
+        }
         for (Subscription each : passingOver) {
             retainedReads.read(lanes.partitionOfTopic(each.filter()), each.filter(), "", page -> {
                 owner.passOver(page.messages(), each);
-                if (--passingOverReads == 0) {
-                    begin();
-                    looked.run();
-                }
+                lookedUp(looked);
             });
         }
+    }
+
+    private void lookedUp(Runnable all) {
+        if (--lookups == 0) {
+            begin();
+            all.run();
+        }
+    }
+
+    /** Returns whether an operator or {@code mqtt.auto-subscribe} has asked for this, without a packet. */
+    private boolean isOfOperator() {
+        return packetId <= 0;
     }
 
     /**
@@ -146,7 +168,13 @@ final class SubscribeFlow {
         if (!connection.session().isOpen() && !connection.persistent()) {
             return; // the session has ended
         }
-        subscriptions = table.withinLimit(connection, requested);
+        subscriptions = table.withinLimit(
+                connection,
+                refused.isEmpty()
+                        ? requested
+                        : requested.stream()
+                                .filter(each -> !refused.containsKey(each.filter()))
+                                .toList());
         awaitingRoutes = connection.persistent() ? 2 : 1;
         if (connection.session().isOpen()) {
             joinGroups(); // a disconnected client joins when it reconnects
@@ -177,7 +205,8 @@ final class SubscribeFlow {
             String filter = subscription.filter();
             if (TopicFilters.isShared(filter)) {
                 awaitingRoutes++;
-                joined.add(memberships.join(subscription, () -> refused.add(filter), this::routesLive));
+                joined.add(memberships.join(
+                        subscription, isOfOperator(), reason -> refused.put(filter, reason), this::routesLive));
             }
         }
     }
@@ -222,7 +251,7 @@ final class SubscribeFlow {
 
     /** Returns whether reads of retained messages are in flight. */
     boolean isReading() {
-        return passingOverReads > 0 || search.isReading();
+        return lookups > 0 || search.isReading();
     }
 
     /** Adds the topics of the retained messages that were read but not yet sent. */
@@ -321,7 +350,7 @@ final class SubscribeFlow {
         if (!answered) {
             answered = true;
             if (!refused.isEmpty()) {
-                owner.withdraw(List.copyOf(refused));
+                owner.withdraw(List.copyOf(refused.keySet()));
             }
             connection.subscribed(packetId, reasons());
             beforeAnswer.forEach(connection::enqueued);
@@ -349,8 +378,8 @@ final class SubscribeFlow {
             boolean fits =
                     next < subscriptions.size() && subscriptions.get(next).equals(each);
             next += fits ? 1 : 0;
-            boolean granted = fits && !refused.contains(each.filter());
-            reasons.add(granted ? ReasonCode.granted(each.qos()) : ReasonCode.QUOTA_EXCEEDED);
+            reasons.add(refused.getOrDefault(
+                    each.filter(), fits ? ReasonCode.granted(each.qos()) : ReasonCode.QUOTA_EXCEEDED));
         }
         return reasons;
     }

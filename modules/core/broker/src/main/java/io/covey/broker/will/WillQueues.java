@@ -9,6 +9,8 @@ import io.covey.broker.publish.SinkInput;
 import io.covey.broker.registry.ConnectionRegistry;
 import io.covey.broker.registry.SessionHandle;
 import io.covey.broker.runtime.BackPressureSource;
+import io.covey.broker.spi.MessageSource;
+import io.covey.broker.waiting.PendingAuthorizations;
 import io.covey.broker.waiting.PendingWills;
 import io.covey.broker.waiting.PublishWait;
 import io.covey.broker.waiting.WaitingPublish;
@@ -50,7 +52,7 @@ public final class WillQueues implements PendingWills {
     private final Lanes lanes;
     private final ConnectionRegistry<?> registry;
     private final WillPublisher wills;
-    private final UnauthorizedWills unauthorized;
+    private final PendingAuthorizations unauthorized;
     private final Map<String, ClientQueue> queues = new HashMap<>();
 
     /**
@@ -74,7 +76,12 @@ public final class WillQueues implements PendingWills {
         this.lanes = lanes;
         this.registry = registry;
         this.wills = wills;
-        this.unauthorized = new UnauthorizedWills(context.loop(), context.status(), this::unblock);
+        this.unauthorized = new PendingAuthorizations(context.loop(), context.status(), this::unblock);
+    }
+
+    private static String subjectOf(OutboxEffect.PublishWill will) {
+        Will.Sender sender = will.sender();
+        return sender == null ? "" : sender.subject();
     }
 
     /** Publishes a will behind the earlier ones of its client, once the ACL can decide about it. */
@@ -83,7 +90,7 @@ public final class WillQueues implements PendingWills {
         unauthorized.add(
                 clientId,
                 will.effect.message().topic(),
-                admission.prepareWill(will.effect),
+                admission.prepareDue(clientId, subjectOf(will.effect)),
                 () -> queues.computeIfAbsent(clientId, ClientQueue::new).publish(will));
     }
 
@@ -165,7 +172,13 @@ public final class WillQueues implements PendingWills {
 
         void publish(DueWill will) {
             due.put(will.origin.number(), will);
-            Publication publication = admission.admitWill(this, will.effect, will.origin);
+            Publication publication = admission.admitDue(
+                    MessageSource.WILL,
+                    this,
+                    will.effect.message(),
+                    will.effect.clientId(),
+                    subjectOf(will.effect),
+                    will.origin);
             if (publication.violation() == null) {
                 add(publication);
                 resume();

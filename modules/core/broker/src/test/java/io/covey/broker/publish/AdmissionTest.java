@@ -13,13 +13,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.covey.broker.TestCluster;
 import io.covey.broker.sink.SinkPort;
 import io.covey.broker.sink.SinkRouter;
+import io.covey.broker.spi.DueMessageAuthorizer;
 import io.covey.broker.spi.InProcessClient;
 import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.NodeSettings;
 import io.covey.broker.spi.SinkTracer;
 import io.covey.broker.spi.Tracer;
 import io.covey.broker.spi.TracerTest;
-import io.covey.broker.spi.WillAuthorizer;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.model.DropReason;
@@ -184,7 +184,7 @@ class AdmissionTest {
 
     @Test
     void aDeniedWillIsDroppedAndDoesNotHoldUpItsClient() {
-        node.node.authorizeWills((clientId, subject, will) -> !subject.equals("subject"));
+        node.node.authorizeDueMessages((clientId, subject, will) -> !subject.equals("subject"));
         send(WILL, message(WILL, Rule.METRICS));
         assertThat(routed).isEmpty();
         assertThat(isRetained("t")).isFalse();
@@ -197,7 +197,7 @@ class AdmissionTest {
     @Test
     void aWillWaitsForItsUserAndIsNotOvertaken() {
         boolean[] isLoaded = {false};
-        node.node.authorizeWills(new WillAuthorizer() {
+        node.node.authorizeDueMessages(new DueMessageAuthorizer() {
             @Override
             public BooleanSupplier prepare(String clientId, String subject) {
                 return () -> isLoaded[0];
@@ -214,7 +214,7 @@ class AdmissionTest {
         assertThat(routed).isEmpty();
 
         List<String> waiting = new ArrayList<>();
-        node.node.findWaits("device", waits -> waiting.add(waits.unauthorizedWill()));
+        node.node.findWaits("device", waits -> waiting.add(waits.unauthorized()));
         cluster.time.pass(1);
         assertThat(waiting).containsExactly("t");
         isLoaded[0] = true;

@@ -183,7 +183,7 @@ final class Bench {
                 return active == Obstacle.RETAINED_EVICT;
             }
         }));
-        node.node.authorizeWills((clientId, subject, will) -> active != Obstacle.DENIED);
+        node.node.authorizeDueMessages((clientId, subject, will) -> active != Obstacle.DENIED);
         node.node.dropBridgeLoops(message -> active == Obstacle.LOOP && message.payload().length >= Row.LARGE_BYTES);
         node.node.validateWith(Validation::new);
         node.node.sinkPorts().get(0).setRouter(new FullSink());

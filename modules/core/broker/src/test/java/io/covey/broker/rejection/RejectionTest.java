@@ -149,9 +149,10 @@ class RejectionTest {
                 .isEqualTo(expected.logged.isEmpty() ? Map.of() : Map.of(expected.logged, (long) expected.hits.size()));
         boolean lostByQuota = expected.row.sender() == Sender.WILL
                 && Set.of(Obstacle.QUEUE, Obstacle.BUCKET, Obstacle.NODE).contains(expected.row.obstacle());
+        boolean deniedWhenDue = expected.row.sender() == Sender.DELAYED && expected.row.obstacle() == Obstacle.DENIED;
         assertThat(seen.receipts().chars().filter(mark -> mark == '!'))
                 .as(context + "receipts of dropped messages")
-                .hasSize(lostByQuota ? expected.hits.size() : 0);
+                .hasSize(lostByQuota || deniedWhenDue ? expected.hits.size() : 0);
         assertThat(seen.receipts().replace("!", "")) // [one outcome]
                 .as(context + "receipts")
                 .isEqualTo(isTracked(expected.row) ? seen.delivered() : "");

@@ -426,9 +426,6 @@ public sealed interface Command {
     /** The extension point for {@link SharedCommand}, which is declared in its own file. */
     non-sealed interface SharedBase extends Command {}
 
-    /** The extension point for {@link OwnerCommand}, which is declared in its own file. */
-    non-sealed interface OwnerBase extends Command {}
-
     /** The extension point for {@link MaintenanceCommand}, which is declared in its own file. */
     non-sealed interface MaintenanceBase extends Command {}
 

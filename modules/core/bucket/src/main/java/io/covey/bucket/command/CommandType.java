@@ -239,7 +239,7 @@ public enum CommandType {
             case CANCEL_MATCHING_DELAYED -> DelayedCommand.CancelMatching.read(in);
             case JOIN -> SharedCommand.Join.read(in, tag);
             case LEAVE -> SharedCommand.Leave.read(in);
-            case CHECK_CLAIM -> OwnerCommand.CheckClaim.read(in);
+            case CHECK_CLAIM -> GroupCommand.CheckClaim.read(in);
             case MEMBER_OFFLINE -> SharedCommand.MemberOffline.read(in);
             case REPORT_PROGRESS -> SharedCommand.ReportProgress.read(in, tag);
             case SETTLE_OFFERS -> SharedCommand.SettleOffers.read(in);
@@ -276,7 +276,7 @@ public enum CommandType {
             case START_MOVE -> MaintenanceCommand.StartMove.read(in);
             case APPEND_MOVED -> MaintenanceCommand.AppendMoved.read(in);
             case FINISH_MOVE -> MaintenanceCommand.FinishMove.read(in);
-            case BIND_SESSION -> OwnerCommand.BindSession.read(in);
+            case BIND_SESSION -> MaintenanceCommand.BindSession.read(in);
             case DELETE_TENANT -> MaintenanceCommand.DeleteTenant.read(in);
         };
     }

@@ -1,6 +1,7 @@
 package io.covey.bucket.command;
 
 import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.GroupClaim;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.tenant.DeferralFence;
 import io.covey.protocol.ByteReader;
@@ -11,7 +12,7 @@ import io.covey.routing.ShardAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A command for one queue of a Shared Subscription group. Requires {@code FormatVersion.GROUP_LOANS}. */
+/** A command for the home or another queue of a Shared Subscription group. Requires {@code FormatVersion.GROUP_LOANS}. */
 public sealed interface GroupCommand extends Command.SharedBase {
     @Override
     default int formatMin() {
@@ -170,6 +171,31 @@ public sealed interface GroupCommand extends Command.SharedBase {
 
         static Update read(ByteReader in) {
             return new Update(GroupUpdate.read(in), in.varLong());
+        }
+    }
+
+    /**
+     * Tests whether a group's owner permits a {@link SharedCommand.Join}. Returns {@link Result.Done} or
+     * {@link Result.BoundToOtherUser}.
+     */
+    record CheckClaim(String filter, String clientId, long incarnation, GroupClaim claim) implements GroupCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.CHECK_CLAIM;
+        }
+
+        @Override
+        public boolean isQuery() {
+            return true;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            claim.write(out.string(filter).string(clientId).varLong(incarnation));
+        }
+
+        static CheckClaim read(ByteReader in) {
+            return new CheckClaim(in.string(), in.string(), in.varLong(), GroupClaim.read(in));
         }
     }
 }

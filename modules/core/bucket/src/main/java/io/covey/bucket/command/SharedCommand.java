@@ -1,6 +1,7 @@
 package io.covey.bucket.command;
 
 import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.GroupClaim;
 import io.covey.bucket.model.SharedPolicy;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -47,7 +48,7 @@ public sealed interface SharedCommand extends Command.SharedBase {
             long completed,
             SharedPolicy policy,
             int packetBytesMax,
-            OwnerCommand.@Nullable Claim claim)
+            @Nullable GroupClaim claim)
             implements SharedCommand {
         /** The packet size of a member that accepts every message. */
         public static final int ANY_SIZE = 0;
@@ -173,7 +174,7 @@ public sealed interface SharedCommand extends Command.SharedBase {
                     in.i64(),
                     hasPolicy ? SharedPolicy.read(in) : SharedPolicy.ROUND_ROBIN,
                     hasPolicy ? in.varInt() : ANY_SIZE,
-                    tag == CommandType.JOIN_WITH_CLAIM_TAG ? OwnerCommand.Claim.read(in) : null);
+                    tag == CommandType.JOIN_WITH_CLAIM_TAG ? GroupClaim.read(in) : null);
         }
     }
 

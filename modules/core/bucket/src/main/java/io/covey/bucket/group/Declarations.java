@@ -6,11 +6,11 @@ import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.GroupDeadLetter;
 import io.covey.bucket.command.LoanTag;
-import io.covey.bucket.command.OwnerCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.deduplication.DeduplicationTable;
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.GroupClaim;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.GroupSize;
 import io.covey.bucket.model.QueueEntry;
@@ -52,8 +52,7 @@ public final class Declarations {
             groups.add(group);
             if (groups.context.memory().hasFormat(FormatVersion.OWNERS)) {
                 group.setOwners(
-                        OwnerCommand.Claim
-                                .OPERATOR); // or any reader could take the backlog before the first worker starts
+                        GroupClaim.OPERATOR); // or any reader could take the backlog before the first worker starts
             }
         }
         group.spreadAfter = declare.spreadAfter();

@@ -1,9 +1,10 @@
 package io.covey.bucket.group;
 
-import io.covey.bucket.command.OwnerCommand;
+import io.covey.bucket.command.GroupCommand;
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.GroupClaim;
 import io.covey.bucket.model.GroupLayout;
 import io.covey.bucket.model.GroupSize;
 import io.covey.bucket.model.QueueName;
@@ -89,7 +90,7 @@ final class Group implements GroupHome {
     }
 
     /** Returns whether a session may join: it is a member already, has a grant, or shares a principal with the owner. */
-    boolean admits(String clientId, long incarnation, OwnerCommand.Claim claim) {
+    boolean admits(String clientId, long incarnation, GroupClaim claim) {
         Membership member = members.get(clientId);
         return claim.granted()
                 || owners.isEmpty()
@@ -108,7 +109,7 @@ final class Group implements GroupHome {
     }
 
     void setOwners(List<String> principals) {
-        context.memory().add(OwnerCommand.Claim.bytesOf(principals) - OwnerCommand.Claim.bytesOf(owners));
+        context.memory().add(GroupClaim.bytesOf(principals) - GroupClaim.bytesOf(owners));
         owners = principals;
     }
 

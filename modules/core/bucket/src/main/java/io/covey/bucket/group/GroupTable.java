@@ -1,7 +1,6 @@
 package io.covey.bucket.group;
 
 import io.covey.bucket.command.GroupCommand;
-import io.covey.bucket.command.OwnerCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.deduplication.DeduplicationTable;
@@ -112,7 +111,7 @@ public final class GroupTable {
     }
 
     /** Applies a change of membership, or returns messages to a group. */
-    public Result check(OwnerCommand.CheckClaim check) {
+    public Result check(GroupCommand.CheckClaim check) {
         return current.check(check);
     }
 

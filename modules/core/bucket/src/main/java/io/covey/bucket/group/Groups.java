@@ -2,15 +2,16 @@ package io.covey.bucket.group;
 
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.EmptyResults;
+import io.covey.bucket.command.GroupCommand;
 import io.covey.bucket.command.GroupUpdate;
 import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.OutboxEffect;
-import io.covey.bucket.command.OwnerCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.deduplication.DeduplicationTable;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.GroupClaim;
 import io.covey.bucket.model.GroupLayout;
 import io.covey.bucket.model.MemoryShare;
 import io.covey.bucket.model.QueueName;
@@ -148,7 +149,7 @@ public final class Groups {
      */
     public Result join(SharedCommand.Join join) {
         Group group = homes.get(join.filter());
-        OwnerCommand.Claim claim = join.claim();
+        GroupClaim claim = join.claim();
         if (group != null && claim != null && !group.admits(join.clientId(), join.incarnation(), claim)) {
             return new Result.BoundToOtherUser();
         }
@@ -186,7 +187,7 @@ public final class Groups {
         return isDeletingParts(group) ? EmptyResults.FENCED : EmptyResults.DONE;
     }
 
-    Result check(OwnerCommand.CheckClaim check) {
+    Result check(GroupCommand.CheckClaim check) {
         Group group = homes.get(check.filter());
         return group == null || group.admits(check.clientId(), check.incarnation(), check.claim())
                 ? EmptyResults.DONE

@@ -4,7 +4,7 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.EventCommand;
-import io.covey.bucket.command.OwnerCommand;
+import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.event.EventRecorder;
 import io.covey.bucket.memory.MemoryAccount;
@@ -92,7 +92,7 @@ public final class SessionCommands {
     }
 
     /** Changes the user who may open a session. A connection that has the session keeps it. */
-    public Result bind(OwnerCommand.BindSession bind, long nowMillis) {
+    public Result bind(MaintenanceCommand.BindSession bind, long nowMillis) {
         SessionState session = sessions.findUnexpired(bind.clientId(), nowMillis);
         if (session == null || session.kind() != SessionKind.CLIENT) {
             return EmptyResults.FENCED;

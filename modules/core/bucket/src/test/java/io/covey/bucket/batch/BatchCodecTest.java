@@ -150,7 +150,8 @@ class BatchCodecTest {
             command = i % 7 == 0 ? random.shared(i) : command;
             command = i % 23 == 0 ? random.maintenance() : command;
             command = i % 31 == 0 ? random.prepare() : command;
-            // last, because it raises the format
+            // last, because they raise the format
+            command = i == BATCHES - 1 ? new MaintenanceCommand.BindSession("c0", "ann") : command;
             command = i > BATCHES - 100 && i % 3 == 0 ? random.move(i, i) : command;
             if (i % 7 == 0 && command instanceof Command.Append plain) {
                 command = i % 2 == 0
@@ -194,7 +195,7 @@ class BatchCodecTest {
         all.addAll(List.of(SharedCommand.class.getPermittedSubclasses()));
         all.remove(Command.EventBase.class); // EventLogTest sends these through the codec
         all.remove(Command.DelayedBase.class); // DelayedStoreTest does
-        all.remove(Command.OwnerBase.class); // GoldenBytesTest does
+
         all.remove(Command.MaintenanceBase.class);
         all.addAll(List.of(MaintenanceCommand.class.getPermittedSubclasses()));
         assertThat(commands).isEqualTo(all);

@@ -10,7 +10,6 @@ import io.covey.bucket.command.DelayedCommand;
 import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.command.GroupCommand;
 import io.covey.bucket.command.MaintenanceCommand;
-import io.covey.bucket.command.OwnerCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.ResultType;
 import io.covey.bucket.command.SharedCommand;
@@ -43,9 +42,7 @@ class TypeTagsTest {
             return Stream.of(SharedCommand.class, GroupCommand.class, DeclarationCommand.class)
                     .flatMap(TypeTagsTest::records);
         }
-        if (type == Command.OwnerBase.class) {
-            return records(OwnerCommand.class);
-        }
+
         if (type == Command.DelayedBase.class) {
             return records(DelayedCommand.class);
         }

@@ -8,6 +8,7 @@ import io.covey.bucket.chunk.SpilledEntry;
 import io.covey.bucket.command.Command.StoreRetained.OnRejection;
 import io.covey.bucket.model.DelayedKey;
 import io.covey.bucket.model.DelayedMessage;
+import io.covey.bucket.model.GroupClaim;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.Will;
 import io.covey.bucket.model.event.ClientEvent;
@@ -53,7 +54,7 @@ final class CommandSamples extends Samples<Command> {
                 "aliases",
                 new Command.OpenSession("c", SHARD, true, 303, 304, null, 0, defaults, "u", null, List.of("a", "b")));
         add("all", new Command.OpenSession("c", SHARD, true, 303, 304, null, 0, LIMITS, "u", CLIENT, List.of("a")));
-        add(new OwnerCommand.BindSession("c", "u"));
+        add(new MaintenanceCommand.BindSession("c", "u"));
         add(new Command.CloseSession("c", 301, -1, true, 302));
         add("reason", new Command.CloseSession("c", 301, 302, false, -1, "r"));
         add(new Command.CompleteTakeover("c", 301));
@@ -125,12 +126,12 @@ final class CommandSamples extends Samples<Command> {
         add(
                 "policy",
                 new SharedCommand.Join(GROUP, "c", 301, 302, SHARD, false, QoS.EXACTLY_ONCE, 303, 304, POLICY, 305));
-        OwnerCommand.Claim claim = new OwnerCommand.Claim(List.of("u", "$role/r"), true);
+        GroupClaim claim = new GroupClaim(List.of("u", "$role/r"), true);
         add(
                 "claim",
                 new SharedCommand.Join(
                         GROUP, "c", 301, 302, SHARD, false, QoS.EXACTLY_ONCE, 303, 304, POLICY, 305, claim));
-        add(new OwnerCommand.CheckClaim(GROUP, "c", 301, claim));
+        add(new GroupCommand.CheckClaim(GROUP, "c", 301, claim));
         add(new SharedCommand.Leave(GROUP, "c", 301, 302));
         add(new SharedCommand.MemberOffline(GROUP, "c", 301));
         add(new SharedCommand.ReportProgress(GROUP, "c", 301, 302));

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.bucket.TestBucket;
 import io.covey.bucket.command.Command;
-import io.covey.bucket.command.OwnerCommand;
+import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueLimits;
@@ -141,9 +141,9 @@ class SessionBindingTest {
         createOffline("ann");
         bucket.publish("t", "queued");
 
-        assertThat(bucket.<Result>answer(new OwnerCommand.BindSession("c", "bob")))
+        assertThat(bucket.<Result>answer(new MaintenanceCommand.BindSession("c", "bob")))
                 .isInstanceOf(Result.Done.class);
-        assertThat(bucket.<Result>answer(new OwnerCommand.BindSession("unknown", "bob")))
+        assertThat(bucket.<Result>answer(new MaintenanceCommand.BindSession("unknown", "bob")))
                 .isInstanceOf(Result.Fenced.class);
         bucket.restart();
 

@@ -113,8 +113,13 @@ public final class LentDeliveries {
         session.sendFirst(released, nowMillis);
     }
 
-    public boolean mayReceive(String topic) {
+    private boolean mayReceive(String topic) {
         return session.permissions().mayReceive(topic);
+    }
+
+    /** Returns whether the client may read a topic as a member of a group. */
+    public boolean mayReceive(String group, String topic) {
+        return session.permissions().mayConsume(group) && mayReceive(topic);
     }
 
     /** Returns whether a message is within the client's Maximum Packet Size [MQTT-3.1.2-25]. */

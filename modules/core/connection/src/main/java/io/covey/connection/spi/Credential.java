@@ -1,5 +1,7 @@
 package io.covey.connection.spi;
 
+import io.covey.bucket.model.GroupClaim;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What a client authenticated with. An operator may revoke it while the client is connected. */
@@ -15,8 +17,18 @@ public interface Credential {
     @Nullable
     String revocation();
 
-    /** Describes the client, so that any node can authorize its will later. Empty if no ACL applies to it. */
+    /** Describes the client, so that any node can authorize its will or a delayed message. Empty if no ACL applies. */
     default String subject() {
         return "";
+    }
+
+    /** Returns the client's other proven names. A session that is bound to one of them is the client's too. */
+    default List<String> aliases() {
+        return List.of();
+    }
+
+    /** Returns the client's user, followed by whatever else makes a group its own, such as its roles. */
+    default List<String> principals() {
+        return GroupClaim.OPERATOR;
     }
 }

@@ -2,6 +2,7 @@ package io.covey.connection.spi;
 
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.Namespace;
+import io.covey.protocol.topic.TopicFilters;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,10 @@ public final class IsolatedPermissions implements Permissions {
     // The previous topic that a tenant's client has received.
     private String scopedTopic = "";
     private String localTopic = "";
+
+    // The previous group that was authorized. The subscription holds the scoped form anyway.
+    private String scopedGroup = "";
+    private String localGroup = "";
 
     /** Applies an ACL within a namespace. */
     public IsolatedPermissions(Permissions acl, Namespace namespace) {
@@ -72,6 +77,39 @@ public final class IsolatedPermissions implements Permissions {
             localTopic = local;
         }
         return acl.mayReceive(local);
+    }
+
+    @Override
+    public boolean mayJoin(String group, QoS qos) {
+        return acl.mayJoin(localGroup(group), qos);
+    }
+
+    @Override
+    public boolean mayJoinForeign(String group, QoS qos) {
+        return acl.mayJoinForeign(localGroup(group), qos);
+    }
+
+    @Override
+    public boolean mayConsume(String group) {
+        return acl.mayConsume(localGroup(group));
+    }
+
+    @Override
+    public void reportForeignGroup(String group) {
+        acl.reportForeignGroup(localGroup(group));
+    }
+
+    /** A backend's group has a Share Name of its own and a scoped filter, such as {@code $share/g/$tenants/+/a}. */
+    private String localGroup(String group) {
+        if (namespace.equals(Namespace.GLOBAL)) {
+            return group;
+        }
+        if (!group.equals(scopedGroup)) {
+            scopedGroup = group;
+            localGroup =
+                    "$share/" + Namespace.shareName(group) + "/" + Namespace.local(TopicFilters.plainFilter(group));
+        }
+        return localGroup;
     }
 
     private boolean contains(String topic) {

@@ -55,6 +55,30 @@ public interface Permissions {
     boolean mayReceive(String topic);
 
     /**
+     * Returns false if a rule denies the client a group. Its topics are authorized by {@link #maySubscribe}.
+     *
+     * @param group a Topic Filter with {@code $share/} and the Share Name, in its scoped form
+     */
+    default boolean mayJoin(String group, QoS qos) {
+        return true;
+    }
+
+    /** Returns whether the client may join a group even if it belongs to another user. */
+    default boolean mayJoinForeign(String group, QoS qos) {
+        return true;
+    }
+
+    /** Returns false if a rule denies the client a group that it has joined. The group then keeps its messages. */
+    default boolean mayConsume(String group) {
+        return true;
+    }
+
+    /** Logs that the client was denied a group because it belongs to another user. */
+    default void reportForeignGroup(String group) {
+        // Only an ACL denies that.
+    }
+
+    /**
      * Explains to an operator why the client may not subscribe to a topic. Unlike {@link #maySubscribe}, it is not
      * recorded as an action of the client.
      *

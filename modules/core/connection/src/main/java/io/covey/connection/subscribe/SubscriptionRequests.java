@@ -190,7 +190,9 @@ public final class SubscriptionRequests {
         if (!isValid(filter)) {
             return ReasonCode.TOPIC_FILTER_INVALID;
         }
-        if (!permissions.maySubscribe(TopicFilters.plainFilter(filter), request.qos(), TopicFilters.isShared(filter))) {
+        boolean shared = TopicFilters.isShared(filter);
+        if (!permissions.maySubscribe(TopicFilters.plainFilter(filter), request.qos(), shared)
+                || (shared && !permissions.mayJoin(scoped(filter), request.qos()))) {
             return ReasonCode.NOT_AUTHORIZED;
         }
         boolean full = settings.subscriptionsMax() > 0 && filters.size() >= settings.subscriptionsMax();

@@ -1,5 +1,6 @@
 package io.covey.auth.password;
 
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -39,11 +40,12 @@ public interface ClusterAccounts {
             boolean isDeleted,
             @Nullable String rules,
             boolean isRecreated,
-            Map<String, String> attributes) {
+            Map<String, String> attributes,
+            List<String> roles) {
         private static final User DELETED = new User(null, true, null);
 
         public User(@Nullable String hash, boolean isDeleted, @Nullable String rules) {
-            this(hash, isDeleted, rules, false, Map.of());
+            this(hash, isDeleted, rules, false, Map.of(), List.of());
         }
     }
 

@@ -7,9 +7,6 @@ import org.jose4j.json.JsonUtil;
 
 /** Encodes ACL rules as the value of a client's {@code acl} attribute. */
 public final class AclAttribute {
-    /** The ACL of a superuser. */
-    public static final String ALL = object(
-            List.of(Map.of("permission", "allow", "action", "all", "topics", List.of("#", "$SYS/#", "$events/#"))));
 
     private AclAttribute() {}
 

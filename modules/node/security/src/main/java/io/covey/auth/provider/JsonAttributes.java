@@ -37,7 +37,7 @@ public final class JsonAttributes {
                 ofFields(fields.get("client_attrs") instanceof Map<?, ?> named ? named : Map.of());
         Object acl = fields.get(ClientIdentity.ACL);
         if (TRUE.contains(String.valueOf(fields.get("is_superuser")))) {
-            attributes.put(ClientIdentity.ACL, AclAttribute.ALL);
+            attributes.put(ClientIdentity.ACL, ClientIdentity.SUPERUSER_ACL);
         } else if (acl != null) {
             attributes.put(ClientIdentity.ACL, JsonUtil.toJson(Map.of(ClientIdentity.ACL, acl)));
         }

@@ -31,7 +31,7 @@ final class SqlRules {
     /** Returns the rules in a user's row, or null if there are none. */
     static @Nullable String ofUser(SqlRow user) {
         if (user.isTrue("is_superuser")) {
-            return AclAttribute.ALL;
+            return ClientIdentity.SUPERUSER_ACL;
         }
         String acl = user.text("acl");
         if (acl != null && !acl.isBlank() && !acl.strip().equals("null")) {

@@ -3,8 +3,8 @@ package io.covey.auth.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.covey.access.ClientIdentity;
 import io.covey.auth.TestLogIn;
-import io.covey.auth.provider.AclAttribute;
 import io.covey.auth.provider.JsonAttributes;
 import io.covey.broker.spi.Peer;
 import io.covey.connection.spi.AuthenticationStep;
@@ -145,7 +145,8 @@ class HttpLogInTest {
         body = "{\"result\":\"allow\",\"is_superuser\":" + value + "}";
         try (TestLogIn logIn = logIn(0)) {
             assertThat(logIn.ask("anna", "x")).isEqualTo(ReasonCode.SUCCESS);
-            assertThat(logIn.identity.attributes().get("acl")).isEqualTo(superuser ? AclAttribute.ALL : null);
+            assertThat(logIn.identity.attributes().get("acl"))
+                    .isEqualTo(superuser ? ClientIdentity.SUPERUSER_ACL : null);
         }
     }
 

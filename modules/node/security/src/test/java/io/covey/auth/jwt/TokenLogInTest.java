@@ -3,8 +3,8 @@ package io.covey.auth.jwt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.covey.access.ClientIdentity;
 import io.covey.auth.TestLogIn;
-import io.covey.auth.provider.AclAttribute;
 import io.covey.broker.spi.EnhancedAuthentication;
 import io.covey.config.ConfigurationException;
 import io.covey.connection.spi.AuthenticationStep;
@@ -342,7 +342,7 @@ class TokenLogInTest {
 
             claims.setClaim("is_superuser", true);
             logIn.ask("u", token(claims, "HS256", HMAC, null));
-            assertThat(logIn.identity.attributes()).containsEntry("acl", AclAttribute.ALL);
+            assertThat(logIn.identity.attributes()).containsEntry("acl", ClientIdentity.SUPERUSER_ACL);
         }
     }
 

@@ -69,6 +69,9 @@ final class ListenerImport {
         if (policies.values().stream().anyMatch(policy -> policy.accessFile() == null)) {
             // Mosquitto has no client events, which show the addresses of other clients.
             result.set("access.open-events", false);
+            if (policies.values().stream().anyMatch(policy -> policy.accessFile() != null)) {
+                result.set("access.allow-without-rules", true); // as on Mosquitto's listeners without an acl_file
+            }
         }
         connectionLimits.addAll(source.global.takeAll("global_max_connections", "global_max_clients"));
         connectionLimits.removeIf(option -> option.number() < 0);

@@ -109,6 +109,10 @@ public final class AclCommand extends AdminCommand {
         System.out.println(
                 "source: " + response.value().source() + (file.isEmpty() ? "" : "; followed by the rules in " + file));
         response.value().files().forEach(AclCommand::printFile);
+        if (response.value().refusesWithoutRules()) {
+            System.out.println(
+                    "clients without a role or rules of their own are refused; see access.allow-without-rules");
+        }
         return 0;
     }
 

@@ -35,6 +35,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -134,7 +135,7 @@ public final class ClientCommands {
             name = "client",
             description = {
                 "Shows one client: session, connection, subscriptions, queue and history. Can also"
-                        + " change its subscriptions, even while it is offline.",
+                        + " change its subscriptions or its owner, even while it is offline.",
                 "Example: covey client device1 --subscribe 'orders/#'"
             })
     public static final class ClientCommand extends OperatorCommand {
@@ -155,10 +156,28 @@ public final class ClientCommands {
         @Nullable
         String unsubscribe;
 
+        @Option(
+                names = "--owner",
+                paramLabel = "USER",
+                description = "give the session, with its subscriptions and queue, to this user")
+        @Nullable
+        String owner;
+
+        @Option(names = "--no-owner", description = "give the session to the next user who connects with its client id")
+        boolean noOwner;
+
         @Override
         public Integer call() throws InterruptedException {
-            if (subscribe != null && unsubscribe != null) {
-                throw new ConfigurationException("--subscribe and --unsubscribe cannot be combined");
+            if (Stream.of(subscribe, unsubscribe, owner)
+                                    .filter(Objects::nonNull)
+                                    .count()
+                            + (noOwner ? 1 : 0)
+                    > 1) {
+                throw new ConfigurationException(
+                        "--subscribe, --unsubscribe, --owner and --no-owner cannot be combined");
+            }
+            if (owner != null || noOwner) {
+                return act(this, clientId, owner == null ? ActionRequest.of("unbind") : ActionRequest.bind(owner));
             }
             if (subscribe != null) {
                 return act(this, clientId, ActionRequest.onFilter("subscribe", subscribe, qos));
@@ -180,6 +199,7 @@ public final class ClientCommands {
             String otherwise = contact.contactKnown() ? "-" : "unknown: no node has a record of it";
             printField("state", stateOf(client.summary()));
             printField("user", Objects.toString(contact.user(), otherwise));
+            printField("owner", Objects.toString(client.boundTo(), "-"));
             printField("address", Objects.toString(contact.address(), otherwise));
             printField("listener", Objects.toString(contact.listener(), otherwise));
             printField("protocol", Objects.toString(contact.protocol(), otherwise));
@@ -383,6 +403,8 @@ public final class ClientCommands {
             case "unsubscribe" -> "unsubscribed " + clientId + " from " + action.filter();
             case "purge" -> "purged the queue of " + clientId;
             case "move" -> "moved the queue of " + clientId + " to " + action.to();
+            case "bind" -> "the session of " + clientId + " now belongs to " + action.to();
+            case "unbind" -> "the session of " + clientId + " now belongs to the next user who connects";
             case "end" -> "deleted the session of " + clientId;
             default -> clientId + " is disconnected";
         };

@@ -55,7 +55,7 @@ final class SessionCreationOptions {
     @Nullable
     String expiry;
 
-    @Option(names = "--user", description = "with auth.bind-sessions: the only user who may open a new session")
+    @Option(names = "--user", description = "the only user who may open a new session")
     @Nullable
     String user;
 

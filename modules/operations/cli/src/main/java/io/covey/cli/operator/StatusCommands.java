@@ -292,7 +292,7 @@ public final class StatusCommands {
 
         /** Returns whether the export needs no pages, which Covey 0.3 does not support. */
         private boolean fitsOnePage() throws InterruptedException {
-            return client().send(UsersApi.LIST, new UsersApi.UserQuery(null, 1, null))
+            return client().send(UsersApi.LIST, new UsersApi.UserQuery(null, 1, null, null))
                             .value()
                             .total()
                     <= UsersApi.USERS_PER_RESPONSE_MAX;

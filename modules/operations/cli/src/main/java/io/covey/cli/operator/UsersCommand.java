@@ -75,7 +75,10 @@ public final class UsersCommand extends AdminCommand {
     @Nullable
     List<String> rules;
 
-    @Option(names = "--role", description = "a role; repeat it for all roles of the user, or pass '' for none")
+    @Option(
+            names = "--role",
+            description =
+                    "a role; repeat it for all roles of the user, or pass '' for none; with list: only the users who have it")
     @Nullable
     List<String> roles;
 
@@ -125,8 +128,11 @@ public final class UsersCommand extends AdminCommand {
 
     @Override
     public Integer call() throws InterruptedException {
-        if (hasProfile() && action != Action.ADD && action != Action.CHANGE) {
-            throw new ConfigurationException("--attribute, --rule and --role require the action add or change");
+        boolean listsRole =
+                action == Action.LIST && roles != null && roles.size() == 1 && rules == null && attributes == null;
+        if (hasProfile() && !listsRole && action != Action.ADD && action != Action.CHANGE) {
+            throw new ConfigurationException(
+                    "--attribute, --rule and --role require the action add or change; list accepts one --role");
         }
         if (fromStandardInput && action != Action.ADD) {
             throw new ConfigurationException("--password-stdin requires the action add");
@@ -159,10 +165,11 @@ public final class UsersCommand extends AdminCommand {
 
     private int list() throws InterruptedException {
         // Each page of a search scans all users, so its pages are as large as possible.
-        Integer limit = name == null && !json() ? PAGE_USERS : null;
+        String role = roles == null ? null : roles.get(0);
+        Integer limit = name == null && role == null && !json() ? PAGE_USERS : null;
         String after = null;
         do {
-            ApiResponse<UserList> page = client().send(UsersApi.LIST, new UserQuery(name, limit, after));
+            ApiResponse<UserList> page = client().send(UsersApi.LIST, new UserQuery(name, limit, after, role));
             printPage(page, after == null);
             after = page.value().next();
         } while (after != null);

@@ -131,7 +131,21 @@ final class AccessScope {
                 .anyMatch(user -> !user.rules().isEmpty() || !user.roles().isEmpty())) {
             warnings.addAll(ofUserRules());
         }
+        warnings.addAll(ofMissingRules(entries));
         return warnings;
+    }
+
+    /** Warns about users who cannot connect, because no rule applies to them. */
+    List<String> ofMissingRules(List<Users.Entry> entries) {
+        List<String> names = entries.stream()
+                .filter(user ->
+                        user.exists() && user.rules().isEmpty() && user.roles().isEmpty())
+                .map(Users.Entry::name)
+                .toList();
+        return names.isEmpty() || !chain.access().refusesWithoutRules()
+                ? List.of()
+                : List.of("no role or rule applies to " + subject(names)
+                        + ", whose clients are therefore refused; run `covey users change USER --role ROLE`");
     }
 
     /** @param widening the warnings about the user's lost rules, which matter only if it can still authenticate */
@@ -142,7 +156,7 @@ final class AccessScope {
                     + " certificate or a JWT; `covey ban user` prevents that");
             warnings.addAll(widening);
         }
-        if (chain.allowsAnonymous()) {
+        if (chain.allowsAnonymous() && !chain.access().refusesWithoutRules()) {
             warnings.add("the clients of '" + user + "' can still connect anonymously; see auth.allow-anonymous");
         }
         return warnings;

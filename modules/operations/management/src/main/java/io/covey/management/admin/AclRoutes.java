@@ -85,7 +85,8 @@ public final class AclRoutes implements Routes {
                 Configuration.RUNTIME_OVERRIDE.equals(source),
                 configuration.get(AccessKeys.FILE),
                 files,
-                version));
+                version,
+                chain.access().refusesWithoutRules()));
     }
 
     private Stream<String> listenersWithFile() {

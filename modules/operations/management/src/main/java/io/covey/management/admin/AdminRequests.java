@@ -1,5 +1,6 @@
 package io.covey.management.admin;
 
+import io.covey.access.AccessControl;
 import io.covey.admin.Administration;
 import io.covey.admin.StoreFullException;
 import io.covey.admin.StoreUnavailableException;
@@ -98,10 +99,28 @@ public final class AdminRequests {
     /** Stores a change, and responds with its result once the running nodes have applied it. */
     <T, R> void change(Reply<R> reply, Function<AuditNotes, T> change, BiFunction<T, ChangeStatus, R> response) {
         AuditNotes notes = new AuditNotes();
-        runExclusively(reply.context(), () -> change.apply(notes), outcome -> {
+        runExclusively(reply.context(), () -> withAccessWarning(notes, change), outcome -> {
             notes.applyTo(reply.context());
             applyEverywhere(result -> reply.send(response.apply(outcome, status(result, notes))));
         });
+    }
+
+    /** Makes a change, and warns if it locks out the clients without rules, or opens all topics to them. */
+    <T> T withAccessWarning(AuditNotes notes, Function<AuditNotes, T> change) {
+        AccessControl access = state.access();
+        boolean refused = access.refusesWithoutRules();
+        boolean restricted = refused || access.hasNodeWideRules();
+        T outcome = change.apply(notes);
+        if (!refused && access.refusesWithoutRules()) {
+            notes.warn(
+                    List.of(
+                            "clients without a role or rule are now disconnected and refused, and their sessions are kept; give"
+                                    + " their users a role, add a rule with `covey acl add`, or set access.allow-without-rules=true"));
+        } else if (restricted && !access.refusesWithoutRules() && !access.hasNodeWideRules()) {
+            notes.warn(List.of(
+                    "no rule is left, so everything is now allowed, except for clients with rules of their own"));
+        }
+        return outcome;
     }
 
     /** Stores a change that has no result, and responds once the running nodes have applied it. */

@@ -1,5 +1,6 @@
 package io.covey.management.admin;
 
+import io.covey.access.AclHistory;
 import io.covey.admin.AccessWidening;
 import io.covey.admin.Overrides;
 import io.covey.admin.RecordKind;
@@ -107,6 +108,12 @@ public final class OverrideRoutes implements Routes {
         } catch (ConfigurationException masked) {
             throw new ApiException(String.valueOf(masked.getMessage()));
         }
+    }
+
+    /** Returns whether an ACL applies to any client. */
+    public boolean hasAcl() {
+        return requests.state.access().hasNodeWideRules()
+                || requests.state.aclHistory().hasHadRules(AclHistory.ALL_CLIENTS);
     }
 
     /** Overrides keys on all nodes. */
@@ -232,7 +239,7 @@ public final class OverrideRoutes implements Routes {
         if (!before.get(ManagementKeys.ALLOW_OVERRIDES)) {
             rejectOverrides(edit.set().keySet());
         }
-        Overrides.Edit undo = overrides.change(edit);
+        Overrides.Edit undo = requests.withAccessWarning(notes, same -> overrides.change(edit));
         Configuration after = settings.effective();
         for (String key : edit.keys()) {
             if (key.equals(AccessKeys.RULES.name())) {

@@ -101,7 +101,7 @@ public final class UserRoutes implements Routes {
                 reply::send);
     }
 
-    /** Reads only one page, unless it must count the users whose names contain a text. */
+    /** Reads only one page, unless it must count the users that match a search. */
     private UserList page(UserQuery query, BooleanSupplier isAbandoned) {
         String contains = Objects.requireNonNullElse(query.contains(), "");
         String after = Objects.requireNonNullElse(query.after(), "");
@@ -115,10 +115,11 @@ public final class UserRoutes implements Routes {
         List<User> page = new ArrayList<>();
         long matching = 0;
         String next = null;
-        Iterator<Users.Stored> all = users.scan(contains.isEmpty() ? after : "", inFiles);
-        while (all.hasNext() && (next == null || !contains.isEmpty()) && !isAbandoned.getAsBoolean()) {
+        boolean searches = !contains.isEmpty() || query.role() != null;
+        Iterator<Users.Stored> all = users.scan(searches ? "" : after, inFiles);
+        while (all.hasNext() && (next == null || searches) && !isAbandoned.getAsBoolean()) {
             Users.Stored user = all.next();
-            if (user.name().contains(contains)) {
+            if (user.name().contains(contains) && (query.role() == null || user.hasRole(query.role()))) {
                 matching++;
                 if (page.size() == max) {
                     next = page.get(max - 1).name();
@@ -130,7 +131,7 @@ public final class UserRoutes implements Routes {
         return new UserList(
                 page.stream().filter(user -> !user.deleted()).map(User::name).toList(),
                 page,
-                contains.isEmpty() ? users.count() + inFiles.size() : matching,
+                searches ? matching : users.count() + inFiles.size(),
                 next,
                 chain.allowsAnonymous());
     }
@@ -216,6 +217,7 @@ public final class UserRoutes implements Routes {
         if (!after.rules().equals(before.rules()) || !after.roles().equals(before.roles())) {
             notes.warn(scope.ofUserRules());
         }
+        notes.warn(scope.ofMissingRules(List.of(after)));
         notes.addList(RULES, before.rules(), after.rules());
         notes.addList(ROLES, before.roles(), after.roles());
         notes.addList("attributes", pairs(before), pairs(after));

@@ -4,6 +4,7 @@ import io.covey.api.ClientsApi.ActionRequest;
 import io.covey.connection.subscribe.SubscriptionChange;
 import io.covey.management.http.ApiException;
 import io.covey.protocol.QoS;
+import io.covey.protocol.Utf8;
 import io.covey.protocol.packet.SubscriptionRequest;
 import io.covey.protocol.topic.TopicFilters;
 import java.util.Locale;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * An administrative action on clients, such as a disconnect or a queue purge.
  *
  * @param change the subscription to add or remove; null for other kinds
- * @param to the target client id of {@link Kind#MOVE}, or the empty string
+ * @param to the target client id of {@link Kind#MOVE}, the owner for {@link Kind#BIND}, or the empty string
  */
 record ClientAction(Kind kind, @Nullable SubscriptionChange change, String to) {
 
@@ -25,7 +26,9 @@ record ClientAction(Kind kind, @Nullable SubscriptionChange change, String to) {
         PURGE,
         SUBSCRIBE,
         UNSUBSCRIBE,
-        MOVE;
+        MOVE,
+        BIND,
+        UNBIND;
 
         private String word() {
             return name().toLowerCase(Locale.ROOT);
@@ -38,15 +41,16 @@ record ClientAction(Kind kind, @Nullable SubscriptionChange change, String to) {
         return switch (kind) {
             case SUBSCRIBE -> new ClientAction(kind, new SubscriptionChange(request(body), false), "");
             case UNSUBSCRIBE -> new ClientAction(kind, SubscriptionChange.remove(filter(body)), "");
-            case MOVE -> new ClientAction(kind, null, to(body));
-            case DISCONNECT, END, PURGE -> new ClientAction(kind, null, "");
+            case MOVE -> new ClientAction(kind, null, to(body, "the client id that receives the messages"));
+            case BIND -> new ClientAction(kind, null, to(body, "the user who gets the session"));
+            case DISCONNECT, END, PURGE, UNBIND -> new ClientAction(kind, null, "");
         };
     }
 
-    private static String to(ActionRequest body) {
+    private static String to(ActionRequest body, String expected) {
         String to = body.to();
-        if (to.isEmpty()) {
-            throw new ApiException("to must be the client id that receives the messages");
+        if (to.isEmpty() || !Utf8.isSendable(to) || !Utf8.fits(to)) {
+            throw new ApiException("to must be " + expected);
         }
         return to;
     }
@@ -89,7 +93,8 @@ record ClientAction(Kind kind, @Nullable SubscriptionChange change, String to) {
             case SUBSCRIBE, UNSUBSCRIBE ->
                 kind.word() + " " + Objects.requireNonNull(change).request().filter() + " on behalf";
             case MOVE -> "move to " + to + " the queue";
-            case DISCONNECT, END, PURGE -> kind.word();
+            case BIND -> "bind to " + to + " the session";
+            case DISCONNECT, END, PURGE, UNBIND -> kind.word();
         };
     }
 }

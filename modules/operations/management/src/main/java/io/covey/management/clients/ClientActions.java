@@ -9,6 +9,7 @@ import io.covey.broker.query.QueryPage;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionSelection;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.management.query.RunningBroker;
 import io.covey.protocol.topic.Namespace;
 import io.covey.routing.ShardAddress;
@@ -95,6 +96,13 @@ final class ClientActions {
                                 clientIds,
                                 1,
                                 (String clientId, Consumer<@Nullable String> done) -> move(clientId, action.to(), done),
+                                onComplete)
+                        .next();
+            case BIND, UNBIND ->
+                new BatchRunner(
+                                clientIds,
+                                CONCURRENCY,
+                                (String clientId, Consumer<@Nullable String> done) -> bind(clientId, action.to(), done),
                                 onComplete)
                         .next();
             case DISCONNECT, END -> close(action, clientIds, onComplete);
@@ -204,6 +212,31 @@ final class ClientActions {
                 new MaintenanceCommand.PurgeQueue(clientId, List.of()),
                 result -> own.runOnContext(back -> done.accept(
                         result instanceof Result.MessagesDropped ? null : "the client's partition is not responding")));
+    }
+
+    private void bind(String clientId, String owner, Consumer<@Nullable String> done) {
+        Node node = broker.serving();
+        if (node == null || node.state().members().formatVersion() < FormatVersion.OWNERS) {
+            vertx.runOnContext(turn -> done.accept(
+                    node == null
+                            ? NOT_SERVING
+                            : "this needs format version " + FormatVersion.OWNERS
+                                    + "; complete the upgrade, or set auth.bind-sessions=false until then"));
+            return;
+        }
+        // A session's owner is named within its tenant.
+        String local = Namespace.containing(clientId).owns(owner) ? Namespace.local(owner) : owner;
+        Context own = vertx.getOrCreateContext();
+        node.command(
+                clientId,
+                new MaintenanceCommand.BindSession(clientId, local),
+                result -> own.runOnContext(back -> {
+                    if (result == null) {
+                        done.accept("the client's partition is not responding");
+                    } else {
+                        done.accept(result instanceof Result.Done ? null : "no client has a session with this id");
+                    }
+                }));
     }
 
     private static @Nullable String problemOfMove(String from, String to) {

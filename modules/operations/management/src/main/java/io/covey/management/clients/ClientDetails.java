@@ -105,6 +105,7 @@ final class ClientDetails {
                     SessionView session = SessionViews.of(report, now, System.currentTimeMillis());
                     reply.send(new Client(
                             ClientViews.summary(session, known.get(clientId), now),
+                            session.boundTo(),
                             session.sending(),
                             session.connection(),
                             session.subscriptions().stream()

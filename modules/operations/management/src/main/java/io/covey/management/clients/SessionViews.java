@@ -53,6 +53,7 @@ final class SessionViews {
                 session.clientId(),
                 owner != null,
                 session.prepared(),
+                session.user(),
                 new Sending(lower(report.state()), report.reason()),
                 session.epoch(),
                 owner == null ? null : new SessionOwner(Long.toString(owner.node()), owner.shard()),

@@ -77,7 +77,7 @@ record Clues(
                 rejectedKinds,
                 discard,
                 waits.stream()
-                        .map(ClientWaits::unauthorizedWill)
+                        .map(ClientWaits::unauthorized)
                         .filter(topic -> !topic.isEmpty())
                         .findFirst()
                         .orElse(null),

@@ -350,7 +350,7 @@ public enum Finding {
                     + " rejected after 30 s. Make it consume them, raise its limit, or delete it."),
     WILL_AWAITS_USER(
             Result.INFO,
-            "The will of {client} on {willTopic} waits until its stored user can be read, to check the ACL."),
+            "The will or delayed message of {client} on {willTopic} waits until its stored user can be read, to check the ACL."),
     PUBLISHES_PENDING(Result.INFO, "Publishes of {client} that are not complete yet: {pending}."),
     PUBLISH_WAITS(Result.INFO, "A message of {client} on {waitTopic} is {millis} ms old, and waits for {wait}."),
     DECLARED_GROUPS(Result.INFO, "Declared groups keep QoS 1 and 2 messages on {topic} for members of: {groups}."),

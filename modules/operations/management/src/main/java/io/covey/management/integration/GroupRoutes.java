@@ -189,6 +189,13 @@ public final class GroupRoutes implements Routes {
                                     .map(each -> now.orderWarning(each.declaration(), each.backlog()))
                                     .filter(Objects::nonNull)
                                     .forEach(warnings::add);
+                            if (settings != null
+                                    && settings.hasAcl()
+                                    && before.stream()
+                                            .noneMatch(each -> each.filter().equals(filter))) {
+                                warnings.add("the group's workers need the ACL rule 'allow subscribe $share/"
+                                        + Namespace.shareName(filter) + "/#', besides one for its topics");
+                            }
                             if (!groups.port().storable(now).equals(now)) {
                                 warnings.add(DeclaredGroups.DELAY_UNSUPPORTED);
                             }

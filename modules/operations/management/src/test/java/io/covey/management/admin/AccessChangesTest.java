@@ -85,7 +85,7 @@ class AccessChangesTest {
         node.start("listeners.tcp.certificate-identity=user-name");
         node.send(400, "PUT /users/urn:lock {'rules':['deny door']}");
         assertThat(node.warnings("PUT /users/urn:lock {'noPassword':true,'rules':['deny door']}"))
-                .isEmpty();
+                .startsWith("clients without a role or rule are now disconnected");
         assertThat(node.accepts("tcp", "urn:lock", "")).isFalse();
         JsonObject export = node.send(200, "GET /export");
 
@@ -105,7 +105,9 @@ class AccessChangesTest {
                 .isEmpty();
         assertThat(node.warnings("PATCH /configuration {'access.rules':'allow b'}"))
                 .contains("'deny a'");
-        assertThat(node.warnings("PATCH /configuration {'access.rules':''}")).contains("everything is now allowed");
+        assertThat(node.warnings("PATCH /configuration {'access.rules':''}")).contains("now disconnected and refused");
+        assertThat(node.warnings("PATCH /configuration {'access.allow-without-rules':'true'}"))
+                .contains("everything is now allowed");
         assertThat(node.warnings("PUT /roles/r {'rules':['deny a','deny b']}")).isEmpty();
         assertThat(node.warnings("PUT /users/ann {'roles':['r'],'rules':['allow c']}"))
                 .isEmpty();

@@ -2,6 +2,7 @@ package io.covey.management.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.access.AccessControl;
 import io.covey.access.AccessRules;
 import io.covey.access.DenialListener;
 import io.covey.admin.Administration;
@@ -61,7 +62,10 @@ final class TestAdministration implements RecordTransport, Administration.Node, 
         assignments = List.of(settings);
         effective = ConfigurationLoader.load(null, Map.of(), assignments);
         chain = AuthSettings.of(effective)
-                .open(AccessRules.open(effective, DenialListener.NONE), new VerifiedPasswordCache(), state);
+                .open(
+                        AccessRules.open(effective, DenialListener.NONE, state.aclHistory()),
+                        new VerifiedPasswordCache(),
+                        state);
         ExpectedNodes nodes = new ExpectedNodes("a:1", List.of(), () -> 1);
         AdminRequests requests = new AdminRequests(state, port.clusterRpc, nodes, port.metrics, effective);
         SettingsRoutes unreplicated = new SettingsRoutes(port.vertx, "a", port.clusterRpc, nodes, this);
@@ -179,5 +183,10 @@ final class TestAdministration implements RecordTransport, Administration.Node, 
     @Override
     public Configuration preview(Map<String, String> values) {
         return ConfigurationLoader.load(null, Map.of(), assignments, values);
+    }
+
+    @Override
+    public AccessControl access() {
+        return chain == null ? AccessControl.OPEN : chain.access();
     }
 }

@@ -1,5 +1,6 @@
 package io.covey.server.management;
 
+import io.covey.access.AccessControl;
 import io.covey.admin.Administration;
 import io.covey.admin.RecordTransport;
 import io.covey.auth.AuthenticatorChain;
@@ -105,6 +106,12 @@ public final class NodeAdministration implements RecordTransport, Administration
         if (current != null) {
             current.disconnectRevoked();
         }
+    }
+
+    @Override
+    public AccessControl access() {
+        AuthenticatorChain opened = chain;
+        return opened == null ? AccessControl.OPEN : opened.access();
     }
 
     @Override

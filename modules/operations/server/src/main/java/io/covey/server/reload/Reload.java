@@ -32,7 +32,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class Reload implements Runnable, RunningSettings {
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.server.Reload");
-    private static final List<Key<?>> RULES = List.of(AccessKeys.RULES, AccessKeys.FILE);
+    private static final List<Key<?>> RULES =
+            List.of(AccessKeys.RULES, AccessKeys.FILE, AccessKeys.OPEN_EVENTS, AccessKeys.ALLOW_WITHOUT_RULES);
 
     private final Function<Map<String, String>, Configuration> source;
     private final Reloadable target;
@@ -116,8 +117,13 @@ public final class Reload implements Runnable, RunningSettings {
         this.isDrill = started.get(NodeKeys.DRILL);
         this.scope = new ReloadScope(started, List.of());
         this.appliedFiles = checksums(started);
-        RULES.forEach(key -> activeRules.put(key.name(), started.text(key)));
+        RULES.forEach(key -> activeRules.put(key.name(), ruleSetting(started, key)));
         setLevel(started);
+    }
+
+    /** An empty list of rules differs from none. */
+    private static String ruleSetting(Configuration configuration, Key<?> key) {
+        return configuration.isSet(key) + configuration.text(key);
     }
 
     private static void setLevel(Configuration configuration) {
@@ -227,14 +233,10 @@ public final class Reload implements Runnable, RunningSettings {
      * that a lowered queue limit has dropped cannot be restored.
      */
     private void use(Configuration now, boolean rereadRules) {
-        if (rereadRules || RULES.stream().anyMatch(key -> !now.text(key).equals(activeRules.get(key.name())))) {
+        if (rereadRules || RULES.stream().anyMatch(key -> !ruleSetting(now, key).equals(activeRules.get(key.name())))) {
             target.changeRules(now);
-            RULES.forEach(key -> activeRules.put(key.name(), now.text(key)));
-            if (RULES.stream().allMatch(key -> now.text(key).isEmpty())) {
-                LOG.warn("the last configured ACL rule was removed; access.rules and access.file restrict no client");
-            } else {
-                LOG.info("ACL rules reloaded");
-            }
+            RULES.forEach(key -> activeRules.put(key.name(), ruleSetting(now, key)));
+            LOG.info("ACL rules reloaded");
         }
         setLevel(now);
         target.changeLimits(now);

@@ -49,7 +49,8 @@ class ClusterAdministrationTest {
     @BeforeAll
     static void start() throws Exception {
         passwords = NamedClient.passwords(directory.resolve("passwords"), "ann", "leaver");
-        cluster = ClusterProcesses.start(3, List.of("auth.password-file=" + passwords));
+        cluster = ClusterProcesses.start(
+                3, List.of("auth.password-file=" + passwords, "access.allow-without-rules=true"));
     }
 
     @AfterAll

@@ -48,7 +48,8 @@ class StoredUsersTest {
                 .mapToObj(i -> "d" + i + "," + hash + "\n")
                 .collect(Collectors.joining("", "user,password_hash\n", ""));
         Path file = directory.resolve("users.csv");
-        try (ClusterProcesses cluster = ClusterProcesses.start(3, List.of("auth.password-file=" + passwords))) {
+        try (ClusterProcesses cluster = ClusterProcesses.start(
+                3, List.of("auth.password-file=" + passwords, "access.allow-without-rules=true"))) {
             Files.writeString(file, csv + "last,plain");
             assertThat(covey(cluster, 2, "users", "import", file.toString()))
                     .contains("line " + (USERS + 2) + ": unsupported");

@@ -25,6 +25,12 @@ record RevocablePermissions(History history, String clientId) implements Permiss
         return history.mayRead(clientId);
     }
 
+    /** Makes each SUBSCRIBE check the group's owner first. All simulated clients are the same user. */
+    @Override
+    public boolean mayJoinForeign(String group, QoS qos) {
+        return false;
+    }
+
     /** Returns a client's permissions. Only group members get an ACL, so that the path without one is covered too. */
     static Permissions of(History history, Connect connect) {
         String clientId = connect.clientId();

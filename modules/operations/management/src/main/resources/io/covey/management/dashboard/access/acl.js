@@ -7,7 +7,7 @@ import {Change, linesOf, write} from '../common/change.js';
 import {Reset} from '../configuration/configuration.js';
 
 /** @typedef {{path: string, listener: string | null, lines: {number: number, text: string}[], total: number}} AclFile */
-/** @typedef {{rules: string[], source: string, overridden: boolean, file: string, files?: AclFile[], version?: string}} Acl */
+/** @typedef {{rules: string[], source: string, overridden: boolean, file: string, files?: AclFile[], version?: string, refusesWithoutRules?: boolean}} Acl */
 
 const KEY = 'access.rules';
 
@@ -75,7 +75,7 @@ export function AclRules({mayChange}) {
   return html`<${Title} text=${t('acl.title')} />
     <${Card} title=${t('acl.forAllClients')}><${Answered} from=${found}>${(/** @type {Acl} */ acl) => html`
       ${acl.rules.length > 0 && html`<pre>${acl.rules.map((rule) => html`<div><${Said} text=${rule} whole /></div>`)}</pre>`}
-      ${acl.rules.length === 0 && !acl.file && html`<p>${t('acl.none')}</p>`}
+      ${acl.rules.length === 0 && !acl.file && html`<p>${acl.refusesWithoutRules ? t('acl.noneRefused') : t('acl.none')}</p>`}
       ${acl.file && html`<p>${t('acl.thenFile', {file: acl.file})}</p>`}
       ${acl.source !== 'default' && html`<p class="faint">${t('acl.source', {source: acl.overridden ? t('configuration.runtimeOverride') : source(acl.source)})}</p>`}
       ${mayChange && html`<${Edit} acl=${acl} done=${found.reload} />`}`}<//><//>

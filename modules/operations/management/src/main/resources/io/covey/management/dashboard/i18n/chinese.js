@@ -12,6 +12,7 @@ const messages = {
   'acl.listener': '监听器',
   'acl.noMatch': '没有匹配的规则。',
   'acl.none': '没有规则，因此允许所有操作；拥有自己的规则或角色的用户除外。',
+  'acl.noneRefused': '没有适用于所有客户端的规则，因此没有角色或自己规则的客户端会被拒绝连接。',
   'acl.notEvaluated': '未评估来自 {key} 的客户端专属规则，实际结果可能不同。',
   'acl.ofFile': 'ACL 文件中的规则',
   'acl.ofListener': '监听器 {listener} 仅使用以下规则',
@@ -826,7 +827,7 @@ const messages = {
   'explain.memory_full': '{node} 的内存已满，因此拒绝新增以下类别：{kinds}。covey status 会给出解决办法。',
   'explain.recent_drops': '最近一分钟内，集群丢弃了 {dropped} 条消息（不限于此客户端），原因：{dropCause}。{dropRemedy}。',
   'explain.receipt_reader_full': '{reader} 的队列已被投递回执占满，因此 mqtt.receipt-topics 上的消息会被减速，并在 30 秒后被拒绝。请让它消费回执、提高其上限，或将其删除。',
-  'explain.will_awaits_user': '{client} 在 {willTopic} 上的遗嘱正在等待读取其存储的用户，以检查 ACL。',
+  'explain.will_awaits_user': '{client} 在 {willTopic} 上的遗嘱或延迟消息正在等待读取其存储的用户，以检查 ACL。',
   'explain.tenant_share': '租户 {tenant} 在即将占满的 {queue} 中超出了公平份额。其新消息会被拒绝。',
   'explain.advice_tenant_share': '请检查该队列的消费者，或提高其上限。',
   'explain.tenant_deferred': '租户 {tenant} 的 {deferred} 条消息已暂缓，直到其配额和接收方有空余容量。',
@@ -927,6 +928,14 @@ const messages = {
 
   'remedy.filter_too_long': '请缩短过滤器，或增大 mqtt.topic-length 或 mqtt.topic-levels',
 
+  'cause.group_denied': '授权规则（ACL）拒绝了共享订阅 {filter}',
+  'remedy.group_denied': '请允许其主题；如果该组是已声明的组或属于其他用户，还需允许 $share/NAME/#',
+  'cause.session_of_other_user': '该客户端 ID 的会话属于其他用户',
+  'remedy.session_of_other_user': '请使用其他客户端 ID，或运行 `covey client CLIENT-ID --owner USER`。如果用户名会轮换，请设置 auth.session-owner',
+  'cause.no_rules': '没有适用于该客户端的 ACL 规则',
+  'remedy.no_rules': '请运行 `covey users change USER --role ROLE` 或 `covey acl add RULE`，或设置 access.allow-without-rules=true',
+  'cause.no_supplied_rules': '该客户端没有 ACL 规则，而同一认证方式的其他客户端有',
+  'remedy.no_supplied_rules': '请在其令牌或账户中提供规则、为其用户分配角色，或设置 access.allow-without-rules=true',
   'cause.subscribe_denied': '授权规则（ACL）拒绝了主题过滤器 {filter}',
 
   'remedy.subscribe_denied': '请在授权规则中允许该订阅，然后让客户端重新订阅',

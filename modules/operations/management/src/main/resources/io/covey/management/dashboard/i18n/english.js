@@ -13,6 +13,7 @@ const messages = {
   'acl.listener': 'Listener',
   'acl.noMatch': 'No rule matches.',
   'acl.none': 'There are no rules, so everything is allowed, except for users with rules or roles of their own.',
+  'acl.noneRefused': 'There are no rules for all clients, so clients without a role or rules of their own are refused.',
   'acl.notEvaluated': 'Per-client rules from {key} were not evaluated, and may change the result.',
   'acl.ofFile': 'Rules in the ACL file',
   'acl.ofListener': 'The only rules of the listener {listener}',
@@ -827,7 +828,7 @@ const messages = {
   'explain.memory_full': 'The memory of {node} is full, so it rejects more of these kinds: {kinds}. covey status names the remedy.',
   'explain.recent_drops': 'In the last minute, the cluster dropped {dropped} messages of any client, because {dropCause}. {dropRemedy}.',
   'explain.receipt_reader_full': '{reader} is full of delivery receipts, so messages on mqtt.receipt-topics are slowed down, and rejected after 30 s. Make it consume them, raise its limit, or delete it.',
-  'explain.will_awaits_user': 'The will of {client} on {willTopic} waits until its stored user can be read, to check the ACL.',
+  'explain.will_awaits_user': 'The will or delayed message of {client} on {willTopic} waits until its stored user can be read, to check the ACL.',
   'explain.tenant_share': 'The tenant {tenant} has more than its fair share of {queue}, which is nearly full. Its new messages are rejected.',
   'explain.advice_tenant_share': 'Check the consumers of that queue, or raise its limit.',
   'explain.tenant_deferred': '{deferred} messages for the tenant {tenant} are deferred until its quotas and its receivers have capacity.',
@@ -928,6 +929,14 @@ const messages = {
 
   'remedy.filter_too_long': 'Shorten it, or raise mqtt.topic-length or mqtt.topic-levels',
 
+  'cause.group_denied': 'the ACL denies the Shared Subscription {filter}',
+  'remedy.group_denied': 'Allow its topics. If the group is declared or belongs to another user, also allow $share/NAME/#',
+  'cause.session_of_other_user': 'the session of this client id belongs to another user',
+  'remedy.session_of_other_user': 'Use another client id, or run `covey client CLIENT-ID --owner USER`. If user names rotate, set auth.session-owner',
+  'cause.no_rules': 'no ACL rule applies to the client',
+  'remedy.no_rules': 'Run `covey users change USER --role ROLE` or `covey acl add RULE`, or set access.allow-without-rules=true',
+  'cause.no_supplied_rules': 'the credentials have no ACL rules, but those of others do',
+  'remedy.no_supplied_rules': 'Supply rules with its token or account, give its user a role, or set access.allow-without-rules=true',
   'cause.subscribe_denied': 'the ACL denies the Topic Filter {filter}',
 
   'remedy.subscribe_denied': 'Allow it in the ACL, then make the client subscribe again',

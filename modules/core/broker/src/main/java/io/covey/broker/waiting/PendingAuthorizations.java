@@ -1,4 +1,4 @@
-package io.covey.broker.will;
+package io.covey.broker.waiting;
 
 import io.covey.broker.registry.SessionHandle;
 import io.covey.broker.runtime.ShardStatus;
@@ -12,11 +12,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * One FIFO queue per client of the wills that wait until the ACL has loaded their user. Like those in
- * {@link WillQueues}, they block the client's publishes on their topics [message ordering]. Bounded by the outboxes.
- * Confined to the shard's event loop.
+ * One FIFO queue per client of the wills or delayed messages that wait until the ACL has loaded their user. A will also
+ * blocks the client's publishes on its topic [message ordering]. Bounded by the outboxes. Confined to the shard's event
+ * loop.
  */
-final class UnauthorizedWills {
+public final class PendingAuthorizations {
     private static final long POLL_MICROS_MIN = 2_000;
     private static final long POLL_MICROS_MAX = 500_000;
 
@@ -27,31 +27,31 @@ final class UnauthorizedWills {
 
     private record Waiting(String topic, BooleanSupplier isLoaded, Runnable start) {}
 
-    private record ClientQueue(ArrayDeque<Waiting> wills, List<SessionHandle> blocked) {}
+    private record ClientQueue(ArrayDeque<Waiting> messages, List<SessionHandle> blocked) {}
 
-    UnauthorizedWills(EventLoop loop, ShardStatus status, Consumer<List<SessionHandle>> resume) {
+    public PendingAuthorizations(EventLoop loop, ShardStatus status, Consumer<List<SessionHandle>> resume) {
         this.loop = loop;
         this.status = status;
         this.resume = resume;
     }
 
-    /** Starts a will after the earlier ones of its client, as soon as its user is loaded. That is usually now. */
-    void add(String clientId, String topic, BooleanSupplier isLoaded, Runnable start) {
+    /** Starts a message after the earlier ones of its client, as soon as its user is loaded. That is usually now. */
+    public void add(String clientId, String topic, BooleanSupplier isLoaded, Runnable start) {
         ClientQueue queue =
                 queues.computeIfAbsent(clientId, id -> new ClientQueue(new ArrayDeque<>(1), new ArrayList<>()));
-        queue.wills.add(new Waiting(topic, isLoaded, start));
-        if (queue.wills.size() == 1) {
+        queue.messages.add(new Waiting(topic, isLoaded, start));
+        if (queue.messages.size() == 1) {
             poll(clientId, queue, POLL_MICROS_MIN);
         }
     }
 
     private void poll(String clientId, ClientQueue queue, long delayMicros) {
-        while (!queue.wills.isEmpty() && queue.wills.element().isLoaded.getAsBoolean()) {
-            queue.wills.element().start.run(); // the queue's reference keeps the user loaded
-            queue.wills.remove();
+        while (!queue.messages.isEmpty() && queue.messages.element().isLoaded.getAsBoolean()) {
+            queue.messages.element().start.run(); // the queue's reference keeps the user loaded
+            queue.messages.remove();
             resume.accept(queue.blocked);
         }
-        if (queue.wills.isEmpty()) {
+        if (queue.messages.isEmpty()) {
             queues.remove(clientId);
         } else {
             loop.schedule(delayMicros, () -> {
@@ -63,22 +63,22 @@ final class UnauthorizedWills {
     }
 
     /** Returns whether a publish must wait for a will on its topic. If so, the connection is resumed later. */
-    boolean blocks(SessionHandle connection, String topic) {
+    public boolean blocks(SessionHandle connection, String topic) {
         ClientQueue queue = queues.get(connection.clientId());
-        boolean blocks = queue != null && queue.wills.stream().anyMatch(will -> will.topic.equals(topic));
+        boolean blocks = queue != null && queue.messages.stream().anyMatch(each -> each.topic.equals(topic));
         if (queue != null && blocks && !queue.blocked.contains(connection)) {
             queue.blocked.add(connection);
         }
         return blocks;
     }
 
-    void close() {
+    public void close() {
         queues.clear();
     }
 
-    /** Returns the topic of a client's first waiting will, or the empty string. */
-    String waitingTopic(String clientId) {
+    /** Returns the topic of a client's first waiting message, or the empty string. */
+    public String waitingTopic(String clientId) {
         ClientQueue queue = queues.get(clientId);
-        return queue == null || queue.wills.isEmpty() ? "" : queue.wills.element().topic;
+        return queue == null || queue.messages.isEmpty() ? "" : queue.messages.element().topic;
     }
 }

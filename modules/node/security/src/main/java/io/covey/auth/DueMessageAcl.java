@@ -4,8 +4,7 @@ import io.covey.access.AccessControl;
 import io.covey.access.ClientIdentity;
 import io.covey.auth.password.UserLookup;
 import io.covey.auth.provider.AclAttribute;
-import io.covey.broker.spi.WillAuthorizer;
-import io.covey.connection.spi.Credential;
+import io.covey.broker.spi.DueMessageAuthorizer;
 import io.covey.protocol.Message;
 import io.covey.protocol.topic.Namespace;
 import io.vertx.core.json.JsonArray;
@@ -14,39 +13,29 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Authorizes a will when it is due. That may be long after its connection has closed, and on another node, so the will
- * stores its client's listener and identity. Thread-safe.
+ * Authorizes a will or a delayed message when it is due. That may be long after its connection has closed, and on
+ * another node, so the message stores its client's listener and identity. Thread-safe.
  */
-public final class WillAcl implements WillAuthorizer {
+public final class DueMessageAcl implements DueMessageAuthorizer {
     private static final int FIRST_ATTRIBUTE = 3;
 
     private final AuthenticatorChain chain;
 
-    /** A credential whose subject is a JSON array: listener, user, address, and the name and value of each attribute. */
-    record Identified(Credential credential, String listener, ClientIdentity client) implements Credential {
-        @Override
-        public @Nullable String revocation() {
-            return credential.revocation();
-        }
-
-        @Override
-        public String subject() {
-            JsonArray fields =
-                    new JsonArray().add(listener).add(client.userName()).add(client.address());
-            client.attributes().forEach((name, value) -> {
-                if (!name.equals(ClientIdentity.RULES)) {
-                    fields.add(name).add(value);
-                }
-            });
-            return fields.encode();
-        }
+    public DueMessageAcl(AuthenticatorChain chain) {
+        this.chain = chain;
     }
 
-    public WillAcl(AuthenticatorChain chain) {
-        this.chain = chain;
+    /** Encodes a client as a JSON array: listener, user, address, and the name and value of each attribute. */
+    static String subjectOf(String listener, ClientIdentity client) {
+        JsonArray fields = new JsonArray().add(listener).add(client.userName()).add(client.address());
+        client.attributes().forEach((name, value) -> {
+            if (!name.equals(ClientIdentity.RULES)) {
+                fields.add(name).add(value);
+            }
+        });
+        return fields.encode();
     }
 
     @Override
@@ -66,17 +55,17 @@ public final class WillAcl implements WillAuthorizer {
     }
 
     @Override
-    public boolean mayPublish(String clientId, String subject, Message will) {
+    public boolean mayPublish(String clientId, String subject, Message message) {
         JsonArray fields = new JsonArray(subject);
         Map<String, String> attributes = new HashMap<>();
         for (int i = FIRST_ATTRIBUTE; i < fields.size(); i += 2) {
             attributes.put(fields.getString(i), fields.getString(i + 1));
         }
-        String topic = Namespace.local(will.topic());
+        String topic = Namespace.local(message.topic());
         AccessControl access = chain.access().ofListener(fields.getString(0));
         ClientIdentity client = new ClientIdentity(clientId, fields.getString(1), fields.getString(2), attributes);
         if (access.asksService(client)) {
-            // A will must not depend on the service being up, so its decision at CONNECT stands.
+            // The message must not depend on the service being up, so its earlier decision stands.
             Object rule = Map.of("permission", "allow", "action", "publish", "topic", "eq " + topic);
             attributes.put(ClientIdentity.ACL, AclAttribute.object(List.of(rule)));
             client = new ClientIdentity(clientId, client.userName(), client.address(), attributes);
@@ -84,8 +73,8 @@ public final class WillAcl implements WillAuthorizer {
         AtomicBoolean allowed = new AtomicBoolean();
         access.permit(
                 chain.withStoredRules(client),
-                permissions ->
-                        allowed.set(permissions != null && permissions.mayPublish(topic, will.qos(), will.retain())));
+                permissions -> allowed.set(
+                        permissions != null && permissions.mayPublish(topic, message.qos(), message.retain())));
         return allowed.get();
     }
 }

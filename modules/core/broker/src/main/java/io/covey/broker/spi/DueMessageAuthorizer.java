@@ -3,19 +3,22 @@ package io.covey.broker.spi;
 import io.covey.protocol.Message;
 import java.util.function.BooleanSupplier;
 
-/** Checks a will against the current ACL when it is due. Called on the event loops of all shards; must not block. */
+/**
+ * Checks a will or a delayed message against the current ACL when it is due. Called on the event loops of all shards;
+ * must not block.
+ */
 @FunctionalInterface
-public interface WillAuthorizer {
+public interface DueMessageAuthorizer {
     /**
-     * Returns whether the will may be published.
+     * Returns whether the message may be published.
      *
      * @param subject the {@code Credential.subject} of the client, possibly from another node; not empty
      */
-    boolean mayPublish(String clientId, String subject, Message will);
+    boolean mayPublish(String clientId, String subject, Message message);
 
     /**
      * Starts loading what {@link #mayPublish} needs, and returns a test of whether it is loaded. The caller polls that
-     * test, and keeps a reference to it until the will is authorized.
+     * test, and keeps a reference to it until the message is authorized.
      */
     default BooleanSupplier prepare(String clientId, String subject) {
         return () -> true;

@@ -1,0 +1,46 @@
+package io.covey.access;
+
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Records that ACL rules exist or have existed, so that losing the last one does not open the broker. The scope of such a
+ * record is defined here, or is the name of an authentication method that has supplied rules. Thread-safe, and never blocks.
+ */
+public interface AclHistory {
+    /** The scope of configured rules, roles and the rules of stored users. */
+    String ALL_CLIENTS = "";
+
+    /** The scope of rules that were only a runtime override. It counts for as long as their key is overridden. */
+    String WHILE_OVERRIDDEN = "override";
+
+    /** The scope of any listener's ACL file, which a user must not escape by connecting to another listener. */
+    String AUTHENTICATED = "authenticated";
+
+    /** Returns the scope of one listener's ACL file. */
+    static String ofListener(String name) {
+        return "listener/" + name;
+    }
+
+    /** Returns whether the clients of a scope have ever had rules. */
+    boolean hasHadRules(String scope);
+
+    /** Records that clients of a scope have rules. */
+    void recordRules(String scope);
+
+    /** Returns a history that ends with the process. */
+    static AclHistory inMemory() {
+        Set<String> scopes = ConcurrentHashMap.newKeySet();
+        return new AclHistory() {
+            @Override
+            public boolean hasHadRules(String scope) {
+                return scopes.contains(scope);
+            }
+
+            @Override
+            public void recordRules(String scope) {
+                scopes.add(scope);
+            }
+        };
+    }
+}
