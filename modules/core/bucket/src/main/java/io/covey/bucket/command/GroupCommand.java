@@ -176,7 +176,7 @@ public sealed interface GroupCommand extends Command.SharedBase {
 
     /**
      * Tests whether a group's owner permits a {@link SharedCommand.Join}. Returns {@link Result.Done} or
-     * {@link Result.BoundToOtherUser}.
+     * {@link Result.BoundToOtherUser}. It is no query, because all replicas cache that result for a retry.
      */
     record CheckClaim(String filter, String clientId, long incarnation, GroupClaim claim) implements GroupCommand {
         @Override
@@ -185,8 +185,8 @@ public sealed interface GroupCommand extends Command.SharedBase {
         }
 
         @Override
-        public boolean isQuery() {
-            return true;
+        public int formatMin() {
+            return FormatVersion.OWNERS;
         }
 
         @Override
