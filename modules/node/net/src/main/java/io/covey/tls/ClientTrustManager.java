@@ -2,11 +2,11 @@ package io.covey.tls;
 
 import java.net.Socket;
 import java.nio.file.Path;
+import java.security.cert.CertPathBuilderException;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.Date;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,10 +21,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies client certificates against a listener's CA file and revocation lists. {@link #refresh} reloads the files,
- * and {@link #revocation} checks connected clients against the changes. Thread-safe.
+ * Verifies client certificates against a listener's CA file and revocation lists, at least as strictly as {@code openssl
+ * verify -purpose sslclient}. {@link #refresh} reloads the files, and {@link #revocation} checks connected clients
+ * against the changes. Thread-safe.
  */
 public final class ClientTrustManager extends X509ExtendedTrustManager {
+    /** Starts the message of the exception for a chain that violates a constraint of one of its certificates. */
+    public static final String INVALID_CHAIN = "the client's certificate chain is invalid: ";
+
     private static final Logger LOG = LoggerFactory.getLogger(ClientTrustManager.class);
     private static final byte[] NOTHING = {};
 
@@ -63,7 +67,8 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
         return read(file, Clock.systemUTC());
     }
 
-    static ClientTrustManager read(Path file, Clock clock) throws CertificateException {
+    /** Like {@link #read(Path)}, with the clock against which validity periods are checked. */
+    public static ClientTrustManager read(Path file, Clock clock) throws CertificateException {
         return new ClientTrustManager(file, null, clock);
     }
 
@@ -78,9 +83,21 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
     ClientTrustManager withRevocationLists(Path of, Clock by) throws CertificateException {
         ClientTrustManager checking = new ClientTrustManager(file, of, by);
         checking.readLists = CertificateReader.bytes(of, false);
-        checking.lists = RevocationLists.read(of, checking.readLists, by);
+        checking.lists = readLists(of, checking.readLists, by);
         checking.warnOfOldLists();
         return checking;
+    }
+
+    private static RevocationLists readLists(Path file, byte[] bytes, Clock clock) throws CertificateException {
+        RevocationLists lists = RevocationLists.read(file, bytes, clock);
+        lists.all()
+                .filter(list -> list.limitation() != null)
+                .forEach(list -> LOG.warn(
+                        "a revocation list {}, so it accepts no client; file={} issuer={}; add a complete list of that CA",
+                        list.limitation(),
+                        file,
+                        list.issuer()));
+        return lists;
     }
 
     /** Returns a number that changes whenever previously accepted clients may have become invalid. */
@@ -91,8 +108,7 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
     /** Returns when the first revocation list expires, or null if there is no list with an expiry. */
     public @Nullable Instant listsExpire() {
         RevocationLists present = lists;
-        Date next = present == null ? null : present.nextUpdate();
-        return next == null ? null : next.toInstant();
+        return present == null ? null : present.nextUpdate();
     }
 
     /** Returns when the next certificate in the file expires, or {@link Instant#MAX} if all have. */
@@ -112,17 +128,27 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
      * @return why the chain is no longer accepted, or null
      */
     public @Nullable String revocation(X509Certificate[] chain) {
-        TrustAnchors anchors = trusted;
+        PathBuilder paths = trusted.paths();
         RevocationLists current = lists;
-        if (current != null && current.revokes(chain, anchors.certificates())) {
-            return "its certificate has been revoked";
+        boolean lostIssuer = hasRemovedName(chain);
+        if (current == null && !lostIssuer) {
+            return null;
         }
-        boolean affected = Arrays.stream(chain)
+        try {
+            List<X509Certificate> path = paths.build(chain, clock.instant(), !lostIssuer);
+            if (path.isEmpty()) {
+                return "its CA or pinned certificate was removed from client-ca-file";
+            }
+            return current != null && current.revokes(path) ? "its certificate has been revoked" : null;
+        } catch (CertificateExtensions.MalformedException malformed) {
+            return INVALID_CHAIN + malformed.getMessage();
+        }
+    }
+
+    private boolean hasRemovedName(X509Certificate[] chain) {
+        return Arrays.stream(chain)
                 .anyMatch(link -> removed.contains(link.getIssuerX500Principal())
                         || removed.contains(link.getSubjectX500Principal()));
-        return affected && !anchors.anchors(chain)
-                ? "its CA or pinned certificate was removed from client-ca-file"
-                : null;
     }
 
     /**
@@ -146,7 +172,7 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
                 byte[] bytes = CertificateReader.bytes(of, false);
                 if (!Arrays.equals(bytes, readLists)) {
                     readLists = bytes;
-                    lists = RevocationLists.read(of, bytes, clock);
+                    lists = readLists(of, bytes, clock);
                     revision.incrementAndGet();
                     LOG.info("reloaded the revocation lists; file={} expires={}", of, listsExpire());
                 }
@@ -210,32 +236,66 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
         }
     }
 
-    private void checkRevoked(X509Certificate[] chain) throws java.security.cert.CertificateException {
-        RevocationLists present = lists;
-        if (present != null) {
-            present.check(chain, trusted.certificates());
+    /** Validates a certification path with one of Java's trust managers. */
+    private interface JavaCheck {
+        void run(X509ExtendedTrustManager manager, X509Certificate[] path)
+                throws java.security.cert.CertificateException;
+    }
+
+    /** @param javaCheck null if the chain passed that check in an earlier handshake */
+    private void check(X509Certificate[] chain, @Nullable JavaCheck javaCheck)
+            throws java.security.cert.CertificateException {
+        TrustAnchors anchors = trusted;
+        Instant now = clock.instant();
+        try {
+            List<X509Certificate> path = anchors.paths().build(chain, now, javaCheck == null && !hasRemovedName(chain));
+            if (path.isEmpty()) {
+                String why = "no certification path leads to a trusted CA";
+                throw new java.security.cert.CertificateException(why, new CertPathBuilderException(why));
+            }
+            PathConstraints.check(path, now, anchors.paths()::isTrusted);
+            if (javaCheck != null) { // it gets this path, so that a client cannot pass each check with another one
+                anchors.check(manager -> javaCheck.run(manager, path.toArray(X509Certificate[]::new)));
+            }
+            RevocationLists present = lists;
+            if (present != null) {
+                present.check(path);
+            }
+        } catch (CertificateExtensions.MalformedException malformed) {
+            throw new java.security.cert.CertificateException(INVALID_CHAIN + malformed.getMessage(), malformed);
         }
+    }
+
+    /**
+     * Checks the chain of a resumed TLS session, whose certificates or revocation lists may have expired since its full
+     * handshake. It normally verifies no signature, which keeps resumption cheap.
+     */
+    public void checkResumed(X509Certificate[] chain) throws java.security.cert.CertificateException {
+        check(chain, null);
+    }
+
+    /** Checks a chain only as a plain Java trust store with these certificates does, such as that of the event bus. */
+    public void checkWithJavaTrustStore(X509Certificate[] chain, String authType)
+            throws java.security.cert.CertificateException {
+        trusted.check(manager -> manager.checkClientTrusted(chain, authType));
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, @Nullable SSLEngine engine)
             throws java.security.cert.CertificateException {
-        trusted.check(manager -> manager.checkClientTrusted(chain, authType, engine));
-        checkRevoked(chain);
+        check(chain, (manager, path) -> manager.checkClientTrusted(path, authType, engine));
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, @Nullable Socket socket)
             throws java.security.cert.CertificateException {
-        trusted.check(manager -> manager.checkClientTrusted(chain, authType, socket));
-        checkRevoked(chain);
+        check(chain, (manager, path) -> manager.checkClientTrusted(path, authType, socket));
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType)
             throws java.security.cert.CertificateException {
-        trusted.check(manager -> manager.checkClientTrusted(chain, authType));
-        checkRevoked(chain);
+        check(chain, (manager, path) -> manager.checkClientTrusted(path, authType));
     }
 
     @Override

@@ -5,19 +5,19 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.PublicKey;
 import java.security.cert.CRLException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
-import java.util.Date;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.cert.X509CRLHolder;
 import org.bouncycastle.cert.jcajce.JcaX509CRLConverter;
@@ -31,39 +31,14 @@ final class RevocationLists {
 
     private static final byte SEQUENCE = 0x30;
 
-    /** The lists, newest first. */
-    private final List<VerifiedCrl> lists;
+    /** The index of cRLSign in {@link X509Certificate#getKeyUsage}. */
+    private static final int CRL_SIGN = 6;
 
+    private final Map<X500Principal, List<RevocationList>> byIssuer;
     private final Clock clock;
 
-    /** A revocation list, and the cached key that verified its signature. */
-    private static final class VerifiedCrl {
-        private final X509CRL list;
-        private volatile @Nullable PublicKey by;
-
-        VerifiedCrl(X509CRL list) {
-            this.list = list;
-        }
-
-        boolean isBy(PublicKey key) {
-            if (key.equals(by)) {
-                return true;
-            }
-            try {
-                list.verify(key);
-                by = key;
-                return true;
-            } catch (GeneralSecurityException other) {
-                return false;
-            }
-        }
-    }
-
     private RevocationLists(List<X509CRL> lists, Clock clock) {
-        this.lists = lists.stream()
-                .sorted(Comparator.comparing(X509CRL::getThisUpdate).reversed())
-                .map(VerifiedCrl::new)
-                .toList();
+        this.byIssuer = lists.stream().map(RevocationList::new).collect(Collectors.groupingBy(RevocationList::issuer));
         this.clock = clock;
     }
 
@@ -94,74 +69,117 @@ final class RevocationLists {
                 }
             }
             return new RevocationLists(lists, clock);
-        } catch (IOException | CRLException | java.security.cert.CertificateException unreadable) {
+        } catch (IOException
+                | CRLException
+                | java.security.cert.CertificateException
+                | CertificateExtensions.MalformedException unreadable) {
             throw new CertificateException(false, "it cannot be parsed: " + unreadable.getMessage());
         }
     }
 
+    Stream<RevocationList> all() {
+        return byIssuer.values().stream().flatMap(List::stream);
+    }
+
     /** Returns the earliest nextUpdate date of the lists, or null if none has one. */
     @Nullable
-    Date nextUpdate() {
-        return lists.stream()
-                .map(each -> each.list.getNextUpdate())
+    Instant nextUpdate() {
+        return all().map(RevocationList::nextUpdate)
                 .filter(Objects::nonNull)
                 .min(Comparator.naturalOrder())
                 .orElse(null);
     }
 
     /**
-     * Checks a client's certificate chain, leaf first. The issuer of the leaf must have a revocation list; for the
-     * other certificates a list is optional.
-     *
-     * @param authorities the trusted CAs, one of which may have signed the last certificate
+     * Checks a certification path that starts with the client's certificate. A current list must cover that one. For
+     * the certificates of CAs a list is optional.
      */
-    void check(X509Certificate[] chain, Collection<X509Certificate> authorities)
-            throws java.security.cert.CertificateException {
-        for (int i = 0; i < chain.length; i++) {
-            X500Principal issuer = chain[i].getIssuerX500Principal();
-            VerifiedCrl list = listOf(issuer, i + 1 < chain.length ? chain[i + 1] : null, authorities);
-            if (list == null && i == 0) {
-                throw new java.security.cert.CertificateException("no revocation list found for " + issuer);
-            } else if (list != null) {
-                Date next = list.list.getNextUpdate();
-                if (next != null && next.toInstant().isBefore(clock.instant())) {
-                    throw new java.security.cert.CertificateException(
-                            "the revocation list of " + issuer + " expired at " + next.toInstant());
-                }
-                if (list.list.isRevoked(chain[i])) {
-                    throw new java.security.cert.CertificateException("certificate revoked");
-                }
+    void check(List<X509Certificate> path) throws java.security.cert.CertificateException {
+        if (revokes(path)) {
+            throw new java.security.cert.CertificateException("certificate revoked");
+        }
+        Instant now = clock.instant();
+        for (int i = 0; i < path.size(); i++) {
+            X509Certificate link = path.get(i);
+            X509Certificate issuer = issuerAt(path, i);
+            List<RevocationList> signed = issuer == null ? List.of() : listsOf(link, issuer);
+            String fault = issuer == null ? null : fault(signed, link, issuer, i == 0, now);
+            if (fault != null) {
+                throw new java.security.cert.CertificateException(
+                        "the revocation list of " + link.getIssuerX500Principal() + " " + fault);
             }
+            if (i == 0 && signed.isEmpty()) {
+                throw new java.security.cert.CertificateException(
+                        "no revocation list found for " + link.getIssuerX500Principal());
+            }
+        }
+        requireSignatureOfLatest(path.get(0), Objects.requireNonNull(issuerAt(path, 0)), now);
+    }
+
+    /** Rejects a client if the latest list for it is damaged, or is from a CA of the same name and does not say so. */
+    private void requireSignatureOfLatest(X509Certificate client, X509Certificate issuer, Instant now)
+            throws java.security.cert.CertificateException {
+        List<RevocationList> current = listsOf(client, null).stream()
+                .filter(list -> list.limitation() == null && list.outdated(now) == null && list.covers(client, issuer))
+                .toList();
+        if (current.stream()
+                .anyMatch(list -> !list.isSignedBy(issuer) && current.stream().noneMatch(list::isOlderThan))) {
+            throw new java.security.cert.CertificateException(
+                    "the revocation list of " + client.getIssuerX500Principal()
+                            + " is signed with another key; the lists of CAs with the same name need an"
+                            + " authorityKeyIdentifier");
         }
     }
 
-    /** Returns whether a list, expired or not, names a certificate of the chain. */
-    boolean revokes(X509Certificate[] chain, Collection<X509Certificate> authorities) {
-        for (int i = 0; i < chain.length; i++) {
-            VerifiedCrl list =
-                    listOf(chain[i].getIssuerX500Principal(), i + 1 < chain.length ? chain[i + 1] : null, authorities);
-            if (list != null && list.list.isRevoked(chain[i])) {
-                return true;
+    /** Returns why none of an issuer's lists shows that a certificate is valid, or null. */
+    private static @Nullable String fault(
+            List<RevocationList> signed, X509Certificate link, X509Certificate issuer, boolean isClient, Instant now) {
+        String fault = null;
+        for (RevocationList list : signed) {
+            if (list.covers(link, issuer) && (isClient || list.limitation() == null)) {
+                fault = list.limitation() == null ? list.outdated(now) : list.limitation();
+                if (fault == null) {
+                    boolean[] usage = issuer.getKeyUsage();
+                    return usage == null || usage[CRL_SIGN] ? null : "is from a CA whose key usage lacks cRLSign";
+                }
+            }
+        }
+        return fault == null && isClient && !signed.isEmpty()
+                ? "does not cover this certificate; add the list of its distribution point"
+                : fault;
+    }
+
+    /** Returns whether a list names a certificate of the path. An expired list counts until a current one replaces it. */
+    boolean revokes(List<X509Certificate> path) {
+        Instant now = clock.instant();
+        for (int i = 0; i < path.size(); i++) {
+            X509Certificate link = path.get(i);
+            X509Certificate issuer = issuerAt(path, i);
+            List<RevocationList> lists = listsOf(link, issuer);
+            for (RevocationList list : lists) {
+                if (list.names(link)
+                        && lists.stream()
+                                .noneMatch(later -> later.supersedes(list, now)
+                                        && (issuer == null || later.covers(link, issuer)))) {
+                    return true;
+                }
             }
         }
         return false;
     }
 
-    private @Nullable VerifiedCrl listOf(
-            X500Principal issuer, @Nullable X509Certificate next, Collection<X509Certificate> authorities) {
-        for (VerifiedCrl each : lists) {
-            if (each.list.getIssuerX500Principal().equals(issuer)
-                    && (isBy(each, issuer, next)
-                            || authorities.stream().anyMatch(authority -> isBy(each, issuer, authority)))) {
-                return each;
-            }
+    /** Returns the issuer of a path's certificate, or null if the CA file ends the path before its root. */
+    private static @Nullable X509Certificate issuerAt(List<X509Certificate> path, int index) {
+        if (index + 1 < path.size()) {
+            return path.get(index + 1);
         }
-        return null;
+        return CertificateExtensions.isSelfSigned(path.get(index)) ? path.get(index) : null;
     }
 
-    private static boolean isBy(VerifiedCrl list, X500Principal issuer, @Nullable X509Certificate authority) {
-        return authority != null
-                && authority.getSubjectX500Principal().equals(issuer)
-                && list.isBy(authority.getPublicKey());
+    /** Returns the lists that a certificate's issuer has signed or, without that issuer, all that have its name. */
+    private List<RevocationList> listsOf(X509Certificate link, @Nullable X509Certificate issuer) {
+        return byIssuer.getOrDefault(link.getIssuerX500Principal(), List.of()).stream()
+                .filter(list -> issuer == null || list.isSignedBy(issuer))
+                .toList();
     }
 }

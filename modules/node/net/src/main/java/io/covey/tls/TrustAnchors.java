@@ -24,6 +24,7 @@ final class TrustAnchors {
 
     private final List<X509Certificate> certificates;
     private final X509ExtendedTrustManager includingExpired;
+    private final PathBuilder paths;
     private final Clock clock;
     private volatile ValidAnchors unexpired;
 
@@ -40,6 +41,7 @@ final class TrustAnchors {
 
     private TrustAnchors(List<X509Certificate> certificates, Clock clock) {
         this.certificates = List.copyOf(certificates);
+        this.paths = new PathBuilder(certificates);
         this.clock = clock;
         includingExpired = manager(certificates);
         unexpired = unexpiredAt(clock.instant());
@@ -80,26 +82,8 @@ final class TrustAnchors {
         throw new CertificateExpiredException("the CA or pinned certificate has expired");
     }
 
-    /** Returns whether the chain contains an anchor or a certificate that an anchor signed. Ignores validity periods. */
-    boolean anchors(X509Certificate[] chain) {
-        for (X509Certificate link : chain) {
-            if (certificates.stream().anyMatch(anchor -> anchor.equals(link) || hasSigned(anchor, link))) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static boolean hasSigned(X509Certificate issuer, X509Certificate certificate) {
-        if (!issuer.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
-            return false;
-        }
-        try {
-            certificate.verify(issuer.getPublicKey());
-            return true;
-        } catch (GeneralSecurityException otherKey) {
-            return false;
-        }
+    PathBuilder paths() {
+        return paths;
     }
 
     boolean hasEdDsaOrP521Key() {

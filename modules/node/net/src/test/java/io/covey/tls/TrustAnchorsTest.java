@@ -58,6 +58,15 @@ class TrustAnchorsTest {
     }
 
     @Test
+    void acceptsTheClientsOfTwoCasWithOneName() throws Exception {
+        TestAuthority successor = new TestAuthority("CN=CA");
+        ClientTrustManager both = ClientTrustManager.read(write(ca.certificate, successor.certificate));
+
+        assertAccepted(both, client);
+        assertAccepted(both, successor.sign("CN=client", TestAuthority.newKeys("EC", 256)));
+    }
+
+    @Test
     void rejectsAnExpiredPinnedCertificateOfAClientOrServer() throws Exception {
         X509Certificate[] pinned = {ca.sign("CN=pinned", TestAuthority.newKeys("EC", 256), EXPIRED)};
         Path file = write(pinned[0], other.certificate);

@@ -1,9 +1,9 @@
 package io.covey.wire.settings;
 
+import io.covey.tls.ClientTrustManager;
 import java.security.cert.X509Certificate;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
-import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509KeyManager;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record TlsSettings(
         X509KeyManager certificate,
-        @Nullable X509ExtendedTrustManager authorities,
+        @Nullable ClientTrustManager authorities,
         boolean clientCertificateRequired,
         IntSupplier revision,
         @Nullable CertificateIdentity identity,

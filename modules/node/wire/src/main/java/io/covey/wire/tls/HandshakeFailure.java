@@ -1,5 +1,6 @@
 package io.covey.wire.tls;
 
+import io.covey.tls.ClientTrustManager;
 import io.netty.handler.ssl.NotSslRecordException;
 import java.util.Locale;
 import javax.net.ssl.SSLException;
@@ -55,9 +56,14 @@ record HandshakeFailure(String why, String remedy) {
                     "the client's CA or pinned certificate has expired",
                     "Renew that certificate in listeners.*.client-ca-file");
         }
-        if (messageText.contains("revocation list of")) {
+        if (messageText.contains(ClientTrustManager.INVALID_CHAIN)) {
             return new HandshakeFailure(
-                    "the client certificate cannot be verified because " + messageWith("revocation list of", cause),
+                    messageWith(ClientTrustManager.INVALID_CHAIN, cause),
+                    "Reissue that certificate, and test the chain with openssl verify -purpose sslclient");
+        }
+        if (messageText.contains("revocation list ")) {
+            return new HandshakeFailure(
+                    "the client certificate cannot be verified because " + messageWith("revocation list ", cause),
                     "Put the CA's latest CRL into listeners.*.crl-file");
         }
         if (messageText.contains("handshake timed out")) {

@@ -1,5 +1,6 @@
 package io.covey.wire.tls;
 
+import io.covey.tls.ClientTrustManager;
 import io.covey.wire.settings.ListenerSettings;
 import io.covey.wire.settings.TlsProfile;
 import io.covey.wire.settings.TlsSettings;
@@ -24,7 +25,6 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.ManagerFactoryParameters;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509KeyManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -111,13 +111,13 @@ public final class TlsHandlers {
                 .protocols(settings.profile().protocols())
                 .ciphers(settings.profile().enabledSuites(), SupportedCipherSuiteFilter.INSTANCE)
                 .applicationProtocolConfig(applicationProtocols());
-        X509ExtendedTrustManager authorities = settings.authorities();
+        ClientTrustManager authorities = settings.authorities();
         if (authorities == null) {
             // An empty trust store keeps Netty from loading the JVM's default CAs, which would block an event loop
             // after each certificate reload.
             builder.trustManager(new X509Certificate[0]);
         } else {
-            builder.trustManager(provider == SslProvider.JDK ? authorities : new AlertingTrustManager(authorities))
+            builder.trustManager(new HandshakeTrustManager(authorities, provider != SslProvider.JDK))
                     .clientAuth(settings.clientCertificateRequired() ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL);
         }
         try {

@@ -39,6 +39,7 @@ final class ListenerStatuses {
         MqttListeners bound = all != null && all.has(name) ? all : null;
         int port = bound == null ? listener.port() : bound.port(name);
         TlsSettings tls = listener.tls();
+        ClientTrustManager trusted = tls == null ? null : tls.authorities();
         return new ListenerRoutes.Status(
                 name,
                 settings.configuration().get(ListenerKeys.TYPE.named(name)),
@@ -54,9 +55,7 @@ final class ListenerStatuses {
                                 .map(each -> new ListenerRoutes.Certificate(each.leaf(), each.hostNames()))
                                 .toList()
                         : List.of(),
-                tls != null && tls.authorities() instanceof ClientTrustManager trusted
-                        ? trusted.certificates()
-                        : List.of());
+                trusted == null ? List.of() : trusted.certificates());
     }
 
     private static String address(String host, int port) {

@@ -122,7 +122,7 @@ public final class EventBusCertificate {
     private static void check(Configuration configuration, X509Certificate[] chain, ClientTrustManager trustManager) {
         String why;
         try {
-            trustManager.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
+            trustManager.checkWithJavaTrustStore(chain, chain[0].getPublicKey().getAlgorithm());
             List<String> purposes = chain[0].getExtendedKeyUsage();
             if (purposes == null || purposes.contains(SERVER_AUTHENTICATION)) {
                 return;

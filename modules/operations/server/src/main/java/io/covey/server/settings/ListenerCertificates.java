@@ -208,6 +208,11 @@ public final class ListenerCertificates {
         return certificates;
     }
 
+    private static @Nullable ClientTrustManager authorities(ListenerSettings listener) {
+        TlsSettings tls = listener.tls();
+        return tls == null ? null : tls.authorities();
+    }
+
     /** Logs a warning for each certificate that has expired or expires soon. */
     public static void warn(List<ListenerSettings> listeners, CertificateExpiryLog log) {
         certificates(listeners).forEach((listener, certificates) -> {
@@ -216,7 +221,8 @@ public final class ListenerCertificates {
             }
         });
         for (ListenerSettings listener : listeners) {
-            if (listener.tls() != null && listener.tls().authorities() instanceof ClientTrustManager trustManager) {
+            ClientTrustManager trustManager = authorities(listener);
+            if (trustManager != null) {
                 log.check(
                         "a client CA of listener " + listener.name(),
                         ListenerKeys.CLIENT_CA_FILE.named(listener.name()).name(),
@@ -231,9 +237,8 @@ public final class ListenerCertificates {
         certificates(listeners)
                 .forEach((listener, certificates) -> metrics.addCertificate(listener, certificates::expires));
         for (ListenerSettings listener : listeners) {
-            if (listener.tls() != null
-                    && listener.tls().authorities() instanceof ClientTrustManager trustManager
-                    && trustManager.listsExpire() != null) {
+            ClientTrustManager trustManager = authorities(listener);
+            if (trustManager != null && trustManager.listsExpire() != null) {
                 metrics.addRevocationLists(
                         listener.name(), () -> Objects.requireNonNullElse(trustManager.listsExpire(), Instant.MAX));
             }
@@ -244,7 +249,8 @@ public final class ListenerCertificates {
     public static int revision(List<ListenerSettings> listeners) {
         int revision = 0;
         for (ListenerSettings listener : listeners) {
-            if (listener.tls() != null && listener.tls().authorities() instanceof ClientTrustManager trustManager) {
+            ClientTrustManager trustManager = authorities(listener);
+            if (trustManager != null) {
                 revision += trustManager.revision();
             }
         }
@@ -255,7 +261,8 @@ public final class ListenerCertificates {
     public static void refresh(List<ListenerSettings> listeners) {
         certificates(listeners).values().forEach(ServerCertificates::refresh);
         for (ListenerSettings listener : listeners) {
-            if (listener.tls() != null && listener.tls().authorities() instanceof ClientTrustManager trustManager) {
+            ClientTrustManager trustManager = authorities(listener);
+            if (trustManager != null) {
                 trustManager.refresh();
             }
         }

@@ -1,6 +1,8 @@
 package io.covey.wire.tls;
 
+import io.covey.tls.ClientTrustManager;
 import io.netty.handler.ssl.OpenSslCertificateException;
+import io.netty.handler.ssl.ResumableX509ExtendedTrustManager;
 import java.net.Socket;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
@@ -12,10 +14,11 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Makes BoringSSL send the {@code unknown_ca} alert for a client certificate from an untrusted CA. Netty does not
- * recognize the exceptions of Java's trust managers and would send {@code internal_error} instead.
+ * Adapts a listener's trust manager to Netty. It checks the certificates of resumed sessions, which no TLS library does
+ * by itself. It also makes BoringSSL send the {@code unknown_ca} alert for a client certificate from an untrusted CA:
+ * Netty does not recognize the exceptions of Java's trust managers and would send {@code internal_error} instead.
  */
-final class AlertingTrustManager extends X509ExtendedTrustManager {
+final class HandshakeTrustManager extends X509ExtendedTrustManager implements ResumableX509ExtendedTrustManager {
     /** OpenSSL's X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY. */
     private static final int NO_SUCH_ISSUER = 20;
 
@@ -23,21 +26,23 @@ final class AlertingTrustManager extends X509ExtendedTrustManager {
     private static final Set<CertPathValidatorException.Reason> UNKNOWN =
             Set.of(CertPathValidatorException.BasicReason.INVALID_SIGNATURE, PKIXReason.NO_TRUST_ANCHOR);
 
-    private final X509ExtendedTrustManager known;
+    private final ClientTrustManager known;
+    private final boolean isForBoringSsl;
 
-    AlertingTrustManager(X509ExtendedTrustManager known) {
+    HandshakeTrustManager(ClientTrustManager known, boolean isForBoringSsl) {
         this.known = known;
+        this.isForBoringSsl = isForBoringSsl;
     }
 
     private interface Check {
         void run() throws CertificateException;
     }
 
-    private static void check(Check check) throws CertificateException {
+    private void check(Check check) throws CertificateException {
         try {
             check.run();
         } catch (CertificateException refused) {
-            if (isOfUnknownAuthority(refused)) {
+            if (isForBoringSsl && isOfUnknownAuthority(refused)) {
                 throw new OpenSslCertificateException(refused.getMessage(), refused, NO_SUCH_ISSUER);
             }
             throw refused;
@@ -82,6 +87,16 @@ final class AlertingTrustManager extends X509ExtendedTrustManager {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
         known.checkServerTrusted(chain, authType);
+    }
+
+    @Override
+    public void resumeClientTrusted(X509Certificate[] chain, SSLEngine engine) throws CertificateException {
+        known.checkResumed(chain);
+    }
+
+    @Override
+    public void resumeServerTrusted(X509Certificate[] chain, SSLEngine engine) throws CertificateException {
+        throw new CertificateException("this trust manager verifies only clients");
     }
 
     @Override
