@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * {@code ${.}} is the whole row and {@code ${$}} a dollar sign. Immutable and thread-safe.
  */
 public final class Template {
+    /** Ends a placeholder of an MQTT topic whose value may have several levels. */
+    public static final String LEVELS = "/#";
+
     /** A piece of a template. A target that escapes or binds values goes through the parts itself. */
     public sealed interface Part {}
 
@@ -38,8 +41,11 @@ public final class Template {
         /** A row must have one of these columns, unless the list is empty. */
         private final List<List<Object>> required;
 
-        Placeholder(String path, List<List<Object>> alternatives, List<List<Object>> required) {
+        private final boolean mayAddLevels;
+
+        Placeholder(String path, List<List<Object>> alternatives, List<List<Object>> required, boolean mayAddLevels) {
             this.path = path;
+            this.mayAddLevels = mayAddLevels;
             this.alternatives = alternatives;
             this.required = required;
         }
@@ -53,7 +59,7 @@ public final class Template {
                     .map(steps -> Objects.requireNonNullElse(output.guaranteedPrefix(steps), steps))
                     .toList();
             boolean isOptional = path.endsWith("|null") || columns.contains(List.of()) || !isSuppliedBy(output);
-            return isOptional ? this : new Placeholder(path, alternatives, columns);
+            return isOptional ? this : new Placeholder(path, alternatives, columns, mayAddLevels);
         }
 
         /** Returns the text between the braces. */
@@ -94,6 +100,20 @@ public final class Template {
             return textOf(value(row));
         }
 
+        /**
+         * Checks the text of a value for an MQTT topic. Only {@code ${topic}} and a placeholder that ends in {@link
+         * #LEVELS} may add levels, so that the sender of a value cannot choose another device's topic.
+         *
+         * @throws IllegalArgumentException if it would add one
+         */
+        public void checkLevels(String text) {
+            if (text.indexOf('/') >= 0 && !mayAddLevels && !path.equals("topic")) {
+                throw new IllegalArgumentException(
+                        "the value of " + this + " contains /, which would add a topic level;"
+                                + " to allow that, write ${" + path + LEVELS + "} and replay it");
+            }
+        }
+
         /** Like {@link #text} in UTF-8, but returns binary data as it is. Do not modify the result. */
         public byte[] bytes(Row row) {
             Object value = value(row);
@@ -128,7 +148,12 @@ public final class Template {
      * @throws RuleSyntaxException if a placeholder is not closed or its path is invalid
      */
     public static Template parse(String source) {
-        return new Template(source, new TemplateParser(source).parts());
+        return new Template(source, new TemplateParser(source).parts(false));
+    }
+
+    /** Like {@link #parse}, for an MQTT topic, whose placeholders may end in {@link #LEVELS}. */
+    public static Template parseTopic(String source) {
+        return new Template(source, new TemplateParser(source).parts(true));
     }
 
     /** Formats a result of {@link Placeholder#value} like {@link Placeholder#text}. */

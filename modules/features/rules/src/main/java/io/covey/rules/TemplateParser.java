@@ -15,7 +15,7 @@ final class TemplateParser {
         this.source = source;
     }
 
-    List<Part> parts() {
+    List<Part> parts(boolean isTopic) {
         List<Part> parts = new ArrayList<>();
         StringBuilder literal = new StringBuilder();
         while (index < source.length()) {
@@ -23,7 +23,7 @@ final class TemplateParser {
                 literal.append('$');
             } else if (accept("${")) {
                 flush(literal, parts);
-                parts.add(placeholder());
+                parts.add(placeholder(isTopic));
             } else {
                 literal.append(source.charAt(index++));
             }
@@ -48,17 +48,18 @@ final class TemplateParser {
         }
     }
 
-    private Placeholder placeholder() {
+    private Placeholder placeholder(boolean isTopic) {
         int start = index;
         List<List<Object>> alternatives = new ArrayList<>();
         do {
             alternatives.add(path());
         } while (accept("|"));
         String path = source.substring(start, index);
+        boolean mayAddLevels = isTopic && accept(Template.LEVELS);
         if (!accept("}")) {
             throw error("expected } to close the placeholder; write ${$} for a literal $");
         }
-        return new Placeholder(path, List.copyOf(alternatives), List.of());
+        return new Placeholder(path, List.copyOf(alternatives), List.of(), mayAddLevels);
     }
 
     private List<Object> path() {

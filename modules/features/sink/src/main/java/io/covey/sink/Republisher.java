@@ -12,11 +12,10 @@ import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.rules.Template;
 import io.covey.rules.value.RuleException;
+import io.covey.targets.PayloadTemplate;
 import io.covey.targets.QueueIdentity;
 import io.covey.targets.SinkRecord;
 import io.covey.targets.WriteResult;
-import java.io.ByteArrayOutputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -27,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Publishes each row as a new message.
  *
- * @param payload null for the row's own body
+ * @param payload empty for the row's own body
  */
-record Republisher(Template topic, @Nullable Template payload, QoS qos, boolean retain) implements Destination {
+record Republisher(Template topic, PayloadTemplate payload, QoS qos, boolean retain) implements Destination {
     private static final int BATCH_RECORDS = 256;
     private static final int BATCH_BYTES = 1 << 20;
     private static final int EXCERPT_CHARS = 200;
@@ -128,7 +127,7 @@ record Republisher(Template topic, @Nullable Template payload, QoS qos, boolean 
 
     private SinkPort.Republished convert(String sink, QueuedRow row, long nowMillis) {
         SinkRecord record = row.record();
-        boolean unchanged = payload == null && record.row().isPassThrough();
+        boolean unchanged = payload.isEmpty() && record.row().isPassThrough();
         String target = topicOf(record);
         Properties properties = Namespace.tenantOf(target).equals(Namespace.tenantOf(record.topic()))
                 ? record.properties()
@@ -137,7 +136,7 @@ record Republisher(Template topic, @Nullable Template payload, QoS qos, boolean 
                         .toList()); // [tenant isolation]
         Message message = new Message(
                 target,
-                payload == null ? record.row().body() : render(payload, record),
+                payload.isEmpty() ? record.row().body() : payload.render(record::value),
                 qos,
                 retain,
                 unchanged ? properties : withoutFormat(properties),
@@ -149,7 +148,8 @@ record Republisher(Template topic, @Nullable Template payload, QoS qos, boolean 
                 record.position(), new SinkInput(message, record.clientId(), Identity.NONE, "", republishedBy));
     }
 
-    private String topicOf(SinkRecord record) {
+    /** @throws IllegalArgumentException if the row has no valid topic */
+    String topicOf(SinkRecord record) {
         StringBuilder out = new StringBuilder();
         for (Template.Part part : topic.parts()) {
             if (part instanceof Template.Placeholder placeholder) {
@@ -157,7 +157,9 @@ record Republisher(Template topic, @Nullable Template payload, QoS qos, boolean 
                 if (value == null) {
                     throw new IllegalArgumentException("the row has no value for " + placeholder + " in the topic");
                 }
-                out.append(Template.textOf(value));
+                String text = Template.textOf(value);
+                placeholder.checkLevels(text);
+                out.append(text);
             } else {
                 out.append(((Template.Literal) part).text());
             }
@@ -167,25 +169,14 @@ record Republisher(Template topic, @Nullable Template payload, QoS qos, boolean 
         boolean namesTenant =
                 topic.parts().get(0) instanceof Template.Literal first && Namespace.isScoped(first.text());
         String problem = Namespace.isScoped(name) && !namesTenant ? NOT_RESERVED : problemOf(name);
+        if (problem == null && namesTenant && !Namespace.isWellFormed(name)) {
+            problem = "a tenant's name after $tenants/, and then " + NOT_RESERVED;
+        }
         if (problem != null) {
             String excerpt = name.substring(0, Math.min(name.length(), EXCERPT_CHARS));
             throw new IllegalArgumentException("cannot publish to '" + excerpt + "'; expected " + problem);
         }
         return namesTenant ? name : Namespace.containing(record.topic()).topic(name);
-    }
-
-    private static byte[] render(Template template, SinkRecord record) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        for (Template.Part part : template.parts()) {
-            Object value = part instanceof Template.Placeholder placeholder
-                    ? record.value(placeholder)
-                    : ((Template.Literal) part).text();
-            out.writeBytes(
-                    value instanceof byte[] bytes
-                            ? bytes
-                            : Template.textOf(value).getBytes(StandardCharsets.UTF_8));
-        }
-        return out.toByteArray();
     }
 
     /** Removes the properties that describe the original payload. */

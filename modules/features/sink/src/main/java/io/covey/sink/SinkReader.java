@@ -13,6 +13,7 @@ import io.covey.reload.FileChecksum;
 import io.covey.rules.Rule;
 import io.covey.rules.RuleSyntaxException;
 import io.covey.rules.Template;
+import io.covey.targets.PayloadTemplate;
 import io.covey.targets.SinkExtensions;
 import io.covey.targets.SinkRecord;
 import io.covey.targets.TargetFactory;
@@ -25,6 +26,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -186,24 +188,30 @@ final class SinkReader {
 
     private Supplier<Destination> republisher(Rule rule) {
         TargetKeys.allowOnly(configuration, name, REPUBLISH, List.of(TargetKeys.TOPIC));
-        Template topic = template(TargetKeys.TOPIC, rule);
+        Template topic = template(TargetKeys.TOPIC, Template::parseTopic, rule);
         String problem = Republisher.problemOf(topic.parts().stream()
                 .map(part -> part instanceof Template.Literal literal ? literal.text() : "x")
                 .collect(Collectors.joining()));
         if (problem != null) {
             throw notAllowed(TargetKeys.TOPIC, problem);
         }
-        Destination republisher = new Republisher(
-                topic,
-                get(SinkKeys.PAYLOAD).isEmpty() ? null : template(SinkKeys.PAYLOAD, rule),
-                QoS.of(get(SinkKeys.QOS)),
-                get(SinkKeys.RETAIN));
+        Destination republisher =
+                new Republisher(topic, payload(rule), QoS.of(get(SinkKeys.QOS)), get(SinkKeys.RETAIN));
         return () -> republisher;
     }
 
-    private Template template(Key<String> key, Rule rule) {
+    private PayloadTemplate payload(Rule rule) {
+        Template template = template(SinkKeys.PAYLOAD, Template::parse, rule);
         try {
-            return bind(key, Template.parse(get(key)), rule);
+            return new PayloadTemplate(template);
+        } catch (IllegalArgumentException notJson) {
+            throw notAllowed(SinkKeys.PAYLOAD, String.valueOf(notJson.getMessage()));
+        }
+    }
+
+    private Template template(Key<String> key, Function<String, Template> parser, Rule rule) {
+        try {
+            return bind(key, parser.apply(get(key)), rule);
         } catch (RuleSyntaxException syntax) {
             throw invalid(key, syntax);
         }

@@ -12,7 +12,7 @@ import io.covey.protocol.topic.TopicFilters;
 import io.covey.rules.Row;
 import io.covey.rules.Template;
 import io.covey.source.log.SourceRecord;
-import java.io.ByteArrayOutputStream;
+import io.covey.targets.PayloadTemplate;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -24,10 +24,11 @@ import org.jspecify.annotations.Nullable;
  * Builds the message for one row of a source's rule.
  *
  * @param tenant without parts for the global namespace
- * @param payload without parts for the row's own body
+ * @param payload empty for the row's own body
  * @param expiry zero for none
  */
-record MessageTemplate(Template tenant, Template topic, Template payload, QoS qos, boolean retain, Duration expiry) {
+record MessageTemplate(
+        Template tenant, Template topic, PayloadTemplate payload, QoS qos, boolean retain, Duration expiry) {
 
     /** Headers with this prefix describe the MQTT message, and do not become User Properties. */
     static final String HEADER_PREFIX = "mqtt.";
@@ -89,10 +90,12 @@ record MessageTemplate(Template tenant, Template topic, Template payload, QoS qo
         if (problem != null) {
             throw new IllegalArgumentException("cannot publish to '" + excerpt(name) + "'; expected " + problem);
         }
-        boolean unchanged = payload.parts().isEmpty() && row.isPassThrough();
+        boolean unchanged = payload.isEmpty() && row.isPassThrough();
         byte[] body = record.value() == null
                 ? EMPTY
-                : unchanged ? record.value() : payload.parts().isEmpty() ? row.body() : bytes(original, row);
+                : unchanged
+                        ? record.value()
+                        : payload.isEmpty() ? row.body() : payload.render(each -> value(each, original, row));
         return namespace(original, row)
                 .message(new Message(
                         name, body, qos, retain, properties(record, unchanged), nowMillis, expiresAtMillis));
@@ -135,6 +138,9 @@ record MessageTemplate(Template tenant, Template topic, Template payload, QoS qo
                 throw new IllegalArgumentException("the value of " + part + " in the " + key
                         + " is binary; convert it in the rule, for example with bin2hexstr");
             }
+            if (key.equals("topic") && part instanceof Template.Placeholder placeholder) {
+                placeholder.checkLevels(text);
+            }
             if (text.isEmpty()) {
                 empty = empty == null ? new BitSet() : empty;
                 empty.set(out.length());
@@ -158,20 +164,6 @@ record MessageTemplate(Template tenant, Template topic, Template payload, QoS qo
             }
         }
         return false;
-    }
-
-    private byte[] bytes(Row original, Row row) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        for (Template.Part part : payload.parts()) {
-            Object value = part instanceof Template.Placeholder placeholder
-                    ? value(placeholder, original, row)
-                    : ((Template.Literal) part).text();
-            out.writeBytes(
-                    value instanceof byte[] bytes
-                            ? bytes
-                            : Template.textOf(value).getBytes(UTF_8));
-        }
-        return out.toByteArray();
     }
 
     /** Converts the headers. Those that MQTT cannot express, such as binary tracing data, are left out. */

@@ -16,12 +16,14 @@ import io.covey.rules.RuleSyntaxException;
 import io.covey.rules.Template;
 import io.covey.rules.expression.FunctionTable;
 import io.covey.source.kafka.KafkaLog;
+import io.covey.targets.PayloadTemplate;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -163,19 +165,19 @@ final class SourceReader {
     }
 
     private MessageTemplate messageTemplate(Rule rule) {
-        Template topic = template(SourceKeys.TOPIC, rule);
+        Template topic = template(SourceKeys.TOPIC, Template::parseTopic, rule);
         String problem = MessageTemplate.problemOf(sample(topic));
         if (problem != null) {
             throw notAllowed(SourceKeys.TOPIC, problem);
         }
-        Template tenant = template(SourceKeys.TENANT, rule);
+        Template tenant = template(SourceKeys.TENANT, Template::parse, rule);
         if (!tenant.parts().isEmpty() && !Namespace.isValidName(sample(tenant))) {
             throw notAllowed(SourceKeys.TENANT, "a name of " + Namespace.NAME_SYNTAX);
         }
         return new MessageTemplate(
                 tenant,
                 topic,
-                template(SourceKeys.PAYLOAD, rule),
+                payload(rule),
                 QoS.of(get(SourceKeys.QOS)),
                 get(SourceKeys.RETAIN),
                 get(SourceKeys.EXPIRY));
@@ -187,10 +189,19 @@ final class SourceReader {
                 .collect(Collectors.joining());
     }
 
-    private Template template(Key<String> key, Rule rule) {
+    private PayloadTemplate payload(Rule rule) {
+        Template template = template(SourceKeys.PAYLOAD, Template::parse, rule);
+        try {
+            return new PayloadTemplate(template);
+        } catch (IllegalArgumentException notJson) {
+            throw notAllowed(SourceKeys.PAYLOAD, String.valueOf(notJson.getMessage()));
+        }
+    }
+
+    private Template template(Key<String> key, Function<String, Template> parser, Rule rule) {
         Template template;
         try {
-            template = Template.parse(get(key));
+            template = parser.apply(get(key));
         } catch (RuleSyntaxException invalid) {
             throw notAllowed(key, "a valid template: " + invalid.getMessage());
         }

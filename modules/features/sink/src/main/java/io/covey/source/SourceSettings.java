@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.covey.broker.publish.SinkInput;
 import io.covey.config.Configuration;
 import io.covey.payload.NamedSchema;
+import io.covey.rules.Template;
 import io.covey.rules.expression.FunctionTable;
 import io.covey.source.log.RecordLog;
 import java.util.HexFormat;
@@ -66,7 +67,7 @@ public final class SourceSettings {
                 description.sql(),
                 description.values().getOrDefault(SCHEMAS, ""),
                 converter.template.tenant().toString(),
-                converter.template.topic().toString());
+                converter.template.topic().toString().replace(Template.LEVELS + "}", "}")); // no receiver changes
         this.ruleFingerprint = HexFormat.of()
                 .toHexDigits(UUID.nameUUIDFromBytes(rule.getBytes(UTF_8)).getLeastSignificantBits());
     }

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.covey.rules.Template;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,10 +66,14 @@ final class JsonTemplate {
     }
 
     byte[] render(SinkRecord record) {
+        return render(record::value);
+    }
+
+    byte[] render(Function<Template.Placeholder, @Nullable Object> values) {
         StringBuilder out = new StringBuilder(128);
         for (int i = 0; i < parts.size(); i++) {
             if (parts.get(i) instanceof Template.Placeholder placeholder) {
-                append(out, placeholder, record.value(placeholder), insideString[i]);
+                append(out, placeholder, values.apply(placeholder), insideString[i]);
             } else {
                 out.append(oneLine(((Template.Literal) parts.get(i)).text()));
             }

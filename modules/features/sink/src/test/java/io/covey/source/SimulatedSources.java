@@ -15,6 +15,7 @@ import io.covey.sink.SinkSettings;
 import io.covey.sink.Sinks;
 import io.covey.source.log.SourceRecord;
 import io.covey.source.log.SourceStore;
+import io.covey.targets.PayloadTemplate;
 import io.covey.targets.QueueIdentity;
 import io.covey.targets.SinkExtensions;
 import io.covey.targets.SinkRecord;
@@ -175,7 +176,7 @@ final class SimulatedSources implements SimulationAddOn {
         MessageTemplate template = new MessageTemplate(
                 Template.parse("fleet"),
                 Template.parse("commands/${key}"),
-                Template.parse("${part} ${id}"),
+                new PayloadTemplate(Template.parse("${part} ${id}")),
                 QoS.AT_LEAST_ONCE,
                 true,
                 Duration.ZERO);

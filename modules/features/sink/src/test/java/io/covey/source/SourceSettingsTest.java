@@ -134,6 +134,19 @@ class SourceSettingsTest {
     }
 
     @Test
+    void aValueAddsNoTopicLevelOrJsonField() {
+        SourceRecord record = record("{\"to\":\"a/b\",\"text\":\"1,\\\"open\\\":2\"}");
+
+        assertThat(convert(record, "topic=devices/${payload.to}"))
+                .singleElement()
+                .asString()
+                .contains("would add a topic level", "write ${payload.to/#}");
+        assertThat(convert(record, "topic=devices/${payload.to/#}", "payload={\"v\":${payload.text}}"))
+                .containsExactly("devices/a/b {\"v\":\"1,\\\"open\\\":2\"}");
+        assertThat(fingerprint("topic=devices/${key/#}")).isEqualTo(fingerprint());
+    }
+
+    @Test
     void theShorterOfExpiryAndHeaderCountsFromTheTimestamp() {
         String header = "mqtt.message-expiry-interval";
 

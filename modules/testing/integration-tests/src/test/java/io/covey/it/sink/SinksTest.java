@@ -79,14 +79,14 @@ class SinksTest {
                 "sinks.pong.type=republish",
                 "sinks.pong.sql=SELECT payload.to AS to, payload.t AS t FROM \"out/#\", \"in/again\" WHERE t > 80",
                 "sinks.pong.topic=in/${to}",
-                "sinks.pong.payload={\"to\":\"${to}\",\"t\":1${t}}",
+                "sinks.pong.payload={\"to\":\"${to}\",\"t\":[${t}]}",
                 "sinks.pong.retain=true");
         Wire subscriber = connect(node, "subscriber").subscribe("out/#", 1).subscribe("in/again", 1);
         Wire pump = connect(node, "pump");
 
         pump.publish("in/first", "{\"to\":\"again\",\"t\":81}", 0);
         subscriber.receive("out/pump", "{\"to\":\"again\",\"t\":81}");
-        subscriber.receive("in/again", "{\"to\":\"again\",\"t\":181}");
+        subscriber.receive("in/again", "{\"to\":\"again\",\"t\":[81]}");
 
         // Both sinks would have queued a looping message ahead of these.
         pump.publish("in/first", "{\"to\":\"#\",\"t\":82}", 1).publish("in/first", "not JSON", 2);
@@ -95,7 +95,10 @@ class SinksTest {
         awaitLog(node, "sink moved a row to its dead-letter queue; sink=pong");
         assertThat(node.get("/api/v1/sinks/pong/dead-letters")).contains("cannot publish to 'in/#'");
         awaitLog(node, "rule failed on a message, which becomes a dead letter; sink=pong");
-        connect(node, "late").subscribe("in/#", 1).receive("in/again", "{\"to\":\"again\",\"t\":181}");
+        connect(node, "late").subscribe("in/#", 1).receive("in/again", "{\"to\":\"again\",\"t\":[81]}");
+
+        connect(node, "pump/commands").publish("in/first", "{\"t\":0}", 3);
+        awaitLog(node, "the value of ${clientid} contains /");
 
         open(node, new ConnectBytes(Mqtt.V5, "mortal").will("in/will", "{\"t\":0}", 0, false), 0)
                 .drop();

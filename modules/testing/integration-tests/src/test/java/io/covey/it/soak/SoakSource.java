@@ -35,7 +35,7 @@ final class SoakSource {
 
     /** Uses QoS 2, so that the ledger accepts no duplicate. */
     List<String> settings() {
-        return topic.settings("topic=${key}", "qos=2");
+        return topic.settings("topic=${key/#}", "qos=2");
     }
 
     /** Produces one record per stream. It counts as acknowledged as soon as Kafka has it. */

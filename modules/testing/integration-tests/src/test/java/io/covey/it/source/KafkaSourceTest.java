@@ -417,7 +417,7 @@ class KafkaSourceTest {
     void recordsGoToTheirTenantAndAFullTenantDelaysNoOther() throws Exception {
         SourceTopic topic = topic("tenants", 1);
         int[] ports = LoopbackPorts.free(4);
-        List<String> settings = new ArrayList<>(topic.settings("tenant=${headers.org}", "topic=${key}"));
+        List<String> settings = new ArrayList<>(topic.settings("tenant=${headers.org}", "topic=${key/#}"));
         settings.addAll(List.of(
                 "listeners.acme.port=" + ports[2],
                 "listeners.acme.tenant=acme",
