@@ -194,7 +194,8 @@ public final class ListenerKeys {
 
     public static final Key<List<String>> ALLOWED_ORIGINS = KEYS.define("listeners.*.allowed-origins")
             .describe("browser origins that may connect to a WebSocket listener, such as https://app.example;"
-                    + " empty: all; clients that send no Origin header are always allowed")
+                    + " *: all; empty: all for clients that authenticate, and only the listener's own for anonymous ones;"
+                    + " clients that are not web pages are always allowed")
             .knownAs("listeners.ws.*.websocket.check_origins", "", "websockets_origin")
             .list("");
 

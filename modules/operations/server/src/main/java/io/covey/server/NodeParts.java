@@ -1,6 +1,7 @@
 package io.covey.server;
 
 import io.covey.auth.AuthenticatorChain;
+import io.covey.auth.password.PasswordFileAuthProvider;
 import io.covey.auth.provider.VerifiedPasswordCache;
 import io.covey.broker.Node;
 import io.covey.config.ClusterKeys;
@@ -38,8 +39,10 @@ import io.covey.server.settings.LimitReader;
 import io.covey.server.settings.ServerSettings;
 import io.covey.storage.chunk.ChunkStore;
 import io.covey.validation.Validations;
+import io.covey.wire.channel.AnonymousClients;
 import io.covey.wire.channel.ConnectionGate;
 import io.vertx.core.Vertx;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -99,6 +102,7 @@ final class NodeParts {
                 settings.clients(),
                 new ConnectionReport(metrics, this::onDescriptorsExhausted));
         gate.reportTemporaryErrors(settings.reportsTemporaryErrors());
+        gate.lookUpAnonymousClientsIn(this::anonymousClients);
         this.descriptors = FileDescriptors.ofProcess(
                 gate,
                 LimitReader.spills(settings.configuration()) ? ChunkStore.descriptorsMax(settings.partitions()) : 0);
@@ -161,6 +165,17 @@ final class NodeParts {
         Node current = running.node();
         return NodeStorage.loadBytesMax(
                 settings, backend.spill(), current != null && current.state().storageFull());
+    }
+
+    private AnonymousClients anonymousClients(String listener) {
+        AuthenticatorChain chain = authenticatorChain;
+        if (chain != null && !chain.allowsAnonymous(listener)) {
+            return AnonymousClients.NONE;
+        }
+        // Stored users are always a method, but alone they do not make a listener refuse unknown users.
+        return chain == null || chain.methods(listener).equals(List.of(PasswordFileAuthProvider.STORED))
+                ? AnonymousClients.ALL
+                : AnonymousClients.WITHOUT_CREDENTIALS;
     }
 
     private void onDescriptorsExhausted() {

@@ -44,6 +44,7 @@ final class ReadmeCluster implements Closeable {
                 Map.entry("COVEY_LISTENERS__TCP__PORT", Integer.toString(own[0])),
                 Map.entry("COVEY_LISTENERS__WEB__TYPE", "websocket"),
                 Map.entry("COVEY_LISTENERS__WEB__PORT", Integer.toString(own[1])),
+                Map.entry("COVEY_LISTENERS__WEB__ALLOWED_ORIGINS", "*"), // a page's port is chosen later
                 Map.entry("COVEY_MANAGEMENT__PORT", Integer.toString(own[2])),
                 Map.entry("COVEY_CLUSTER__ENABLED", "true"),
                 Map.entry("COVEY_CLUSTER__NAME", "readme-" + ports[0][3]),

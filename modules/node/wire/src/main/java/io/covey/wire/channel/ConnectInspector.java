@@ -25,6 +25,9 @@ final class ConnectInspector {
 
     private boolean busy;
 
+    /** Why the client must not be anonymous, or null. */
+    private @Nullable UpgradeRefusal foreignOrigin;
+
     ConnectInspector(MqttChannel mqtt, ListenerSettings settings, ConnectionGate gate) {
         this.mqtt = mqtt;
         this.settings = settings;
@@ -46,6 +49,14 @@ final class ConnectInspector {
             return null;
         }
         Connect named = withCertificateIdentity(connect);
+        if (named != null
+                && foreignOrigin != null
+                && gate.anonymousClients(settings.name()).includes(named)) {
+            gate.notUpgraded(settings.name(), mqtt.remoteAddress(), foreignOrigin);
+            mqtt.send(new ConnAck(false, ReasonCode.NOT_AUTHORIZED, Properties.EMPTY));
+            mqtt.close();
+            return null;
+        }
         if (named != null && settings.userNameAsClientId()) {
             named = withUserNameAsClientId(named);
         }
@@ -57,6 +68,10 @@ final class ConnectInspector {
 
     void refuseAsBusy() {
         busy = true;
+    }
+
+    void refuseIfAnonymous(UpgradeRefusal refusal) {
+        foreignOrigin = refusal;
     }
 
     /** Replaces the client id. The session is opened only after the authenticator has verified the user name. */

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,7 @@ public final class ConnectionGate {
     private final AtomicInteger sockets = new AtomicInteger();
     private volatile int affordable = Integer.MAX_VALUE;
     private volatile boolean reportsTemporaryErrors = true;
+    private volatile Function<String, AnonymousClients> anonymous = listener -> AnonymousClients.ALL;
     private final AtomicLong outputBytes = new AtomicLong();
     private final AtomicLong inputBytes = new AtomicLong();
     private final PayloadCounts outputPayloads = new PayloadCounts();
@@ -573,6 +575,15 @@ public final class ConnectionGate {
     /** Sets whether clients get a reason code before a connection closes for a temporary cause. */
     public void reportTemporaryErrors(boolean on) {
         reportsTemporaryErrors = on;
+    }
+
+    /** Sets where to look up a listener's anonymous clients by its name. A reload can change them. */
+    public void lookUpAnonymousClientsIn(Function<String, AnonymousClients> lookup) {
+        anonymous = lookup;
+    }
+
+    public AnonymousClients anonymousClients(String listener) {
+        return anonymous.apply(listener);
     }
 
     boolean reportsTemporaryErrors() {

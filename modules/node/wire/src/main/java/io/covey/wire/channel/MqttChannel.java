@@ -867,6 +867,13 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
         Objects.requireNonNull(connectInspector).refuseAsBusy();
     }
 
+    /** Refuses the client if its CONNECT would make it anonymous, because it is a foreign web page. */
+    public void refuseIfAnonymous(UpgradeRefusal refusal) {
+        if (connectInspector != null) { // otherwise the connection has closed
+            connectInspector.refuseIfAnonymous(refusal);
+        }
+    }
+
     /** Returns whether the client has not sent a packet yet. */
     public boolean isHalfOpen() {
         return halfOpen;

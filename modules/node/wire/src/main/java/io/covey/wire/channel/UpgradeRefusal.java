@@ -46,8 +46,9 @@ public record UpgradeRefusal(HttpResponseStatus status, String reason, String wh
         return new UpgradeRefusal(
                 HttpResponseStatus.FORBIDDEN,
                 "websocket_origin",
-                "the origin " + shown(origin) + " is not allowed",
-                "Connect from an origin that this listener allows",
+                "the origin " + shown(origin) + " is not allowed"
+                        + (settings.allowedOrigins().isEmpty() ? " for anonymous clients" : ""),
+                "Add the origin of the web page to the listener's allowed-origins",
                 "listeners." + settings.name() + ".allowed-origins");
     }
 

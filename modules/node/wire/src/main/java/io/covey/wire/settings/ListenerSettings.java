@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param port the port on all addresses; 0 selects a free port, see {@code MqttListeners.port}
  * @param webSocketPaths the paths that accept WebSocket upgrades, with or without a trailing slash; ignored for TCP
  * @param tls null for a plaintext listener
- * @param allowedOrigins the allowed WebSocket origins, such as {@code https://app.example}; empty allows all. Requests
- *     without an Origin header are always allowed
+ * @param allowedOrigins the allowed WebSocket origins, such as {@code https://app.example}, or {@code *}. If it is
+ *     empty, a foreign web page must authenticate. Clients that are not web pages are always allowed
  * @param proxies the trusted proxies, which must send a PROXY protocol header; empty if clients connect directly
  * @param proxiedIdentity how a plaintext listener derives the identity from a client certificate that the proxy
  *     verified; null to use the values in CONNECT

@@ -1,5 +1,6 @@
 package io.covey.wire.websocket;
 
+import io.covey.wire.channel.AnonymousClients;
 import io.covey.wire.channel.ConnectionGate;
 import io.covey.wire.channel.MqttChannel;
 import io.covey.wire.channel.ProxyProtocolDecoder;
@@ -166,7 +167,7 @@ public final class WebSocketUpgrade extends ChannelDuplexHandler {
             return UpgradeRefusal.noUpgrade(HttpResponseStatus.UPGRADE_REQUIRED);
         }
         String origin = request.headers().get(HttpHeaderNames.ORIGIN);
-        if (origin != null && !isAllowed(origin)) {
+        if (origin != null && !admits(origin, RequestOrigin.of(request.headers()))) {
             return UpgradeRefusal.origin(origin, settings);
         }
         return offersMqtt(request) ? null : UpgradeRefusal.subProtocol();
@@ -178,9 +179,20 @@ public final class WebSocketUpgrade extends ChannelDuplexHandler {
                 || path.endsWith("/") && settings.webSocketPaths().contains(path.substring(0, path.length() - 1));
     }
 
-    private boolean isAllowed(String origin) {
-        return settings.allowedOrigins().isEmpty()
-                || settings.allowedOrigins().stream().anyMatch(origin::equalsIgnoreCase);
+    /** Returns whether the upgrade may continue. A foreign page that is not listed must then authenticate. */
+    private boolean admits(String origin, RequestOrigin kind) {
+        List<String> allowed = settings.allowedOrigins();
+        if (kind == RequestOrigin.PROGRAM || allowed.contains("*")) {
+            return true;
+        }
+        if (!allowed.isEmpty()) {
+            return allowed.stream().anyMatch(origin::equalsIgnoreCase);
+        }
+        if (kind == RequestOrigin.OWN_PAGE) {
+            return true;
+        }
+        mqtt.refuseIfAnonymous(UpgradeRefusal.origin(origin, settings));
+        return gate.anonymousClients(settings.name()) != AnonymousClients.ALL;
     }
 
     /** Returns whether the client offers the subprotocol "mqtt" [MQTT-6.0.0-3], or "mqttv3.1" for MQTT 3.1. */

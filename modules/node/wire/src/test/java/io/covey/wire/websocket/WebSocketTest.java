@@ -200,10 +200,12 @@ public class WebSocketTest {
 
         assertThat(upgradeOfPage("https://APP.example", allowed)).startsWith("HTTP/1.1 101 ");
         assertThat(upgradeOfPage("", allowed)).startsWith("HTTP/1.1 101 "); // a device
-        assertThat(upgradeOfPage("https://evil.example", List.of())).startsWith("HTTP/1.1 101 ");
+        assertThat(upgradeOfPage("https://evil.example", List.of())).startsWith("HTTP/1.1 403 ");
+        assertThat(upgradeOfPage("https://evil.example", List.of("*"))).startsWith("HTTP/1.1 101 ");
+        assertThat(upgradeOfPage("https://localhost", allowed)).startsWith("HTTP/1.1 101 "); // Paho for Python
         for (String other : List.of("https://evil.example", "http://app.example", "null", "https://app.example.evil")) {
             assertThat(upgradeOfPage(other, allowed)).as(other).startsWith("HTTP/1.1 403 ");
-            assertThat(rest()).isEqualTo("Connect from an origin that this listener allows\n");
+            assertThat(rest()).isEqualTo("Add the origin of the web page to the listener's allowed-origins\n");
         }
     }
 

@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
  */
 final class ListenerReader {
     /** The format of the Origin header. Browsers send "null" for a page loaded from a file. */
-    private static final Pattern ORIGIN = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*://[^\\s/?#]+|null");
+    private static final Pattern ORIGIN = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*://[^\\s/?#]+|null|\\*");
 
     /** A URL path without a query. */
     private static final Pattern PATH = Pattern.compile("/[^\\s?#]*");
@@ -90,7 +90,7 @@ final class ListenerReader {
             if (!ORIGIN.matcher(origin).matches()) {
                 throw new ConfigurationException(key + ": '" + origin + "' (from " + configuration.source(key)
                         + ") is not allowed; expected origins as browsers send them, without a path, such as"
-                        + " https://app.example or http://localhost:3000");
+                        + " https://app.example or http://localhost:3000, or * for all");
             }
         }
         return configuration.get(key);
