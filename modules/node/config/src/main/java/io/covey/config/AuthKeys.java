@@ -39,6 +39,11 @@ public final class AuthKeys {
             .tuning()
             .integer(0, 0, 64);
 
+    public static final Key<Boolean> REHASH_PASSWORDS = KEYS.define("auth.rehash-passwords")
+            .describe("whether bcrypt replaces a stored user's weaker password hash at its first use; turn it off"
+                    + " for long random passwords, whose fast hashes shorten a reconnect storm")
+            .bool(true);
+
     public static final Key<Integer> PASSWORD_WAITING = KEYS.define("auth.password-waiting")
             .describe("maximum number of clients that wait (for up to 9 s) for their password or token to be"
                     + " verified; further clients are refused with Server busy")

@@ -1025,6 +1025,12 @@ public enum Metric {
             "denied requests to the management port",
             "`wrong_credentials`: a client has an outdated password or is guessing. The log has its address.",
             "reason"),
+    PASSWORD_REHASHES(
+            Kind.COUNTER,
+            "covey_password_rehashes_total",
+            "weak password hashes of stored users that were due to be replaced",
+            "`queue_full`, `failed`: the user keeps the weak hash until a later connection.",
+            "result"),
     BUILD_INFO(
             Kind.GAUGE, "covey_build_info", "always 1; the labels identify the build", "", "version", "commit", "java"),
 

@@ -2,8 +2,13 @@ package io.covey.admin;
 
 import io.covey.access.AccessControl;
 import io.covey.access.AclHistory;
+import io.covey.auth.hash.PasswordHash;
 import io.covey.auth.password.ClusterAccounts;
 import io.covey.auth.password.UserLookup;
+import io.covey.auth.provider.VerifiedPasswordCache;
+import io.covey.auth.rehash.CachedComparisons;
+import io.covey.auth.rehash.PasswordRehasher;
+import io.covey.auth.rehash.StoredPassword;
 import io.covey.bucket.model.FormatVersion;
 import io.vertx.core.json.JsonObject;
 import java.security.SecureRandom;
@@ -18,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +74,7 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
     private final AtomicInteger loadsRequested = new AtomicInteger();
 
     private volatile int loadsDone = -1;
+    private volatile @Nullable PasswordRehasher rehasher;
 
     /** The id that this node's bridges use while none is stored, or the empty string. */
     private volatile String proposedBridgeId = "";
@@ -426,6 +433,33 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
         return userRecords.held().hold(name);
     }
 
+    /**
+     * Lets imports use the node's cache of verified passwords. Call it once, before clients connect.
+     *
+     * @param rehashes whether weak hashes are replaced at their first use
+     */
+    public void usePasswords(
+            VerifiedPasswordCache cache, boolean rehashes, ObjIntConsumer<PasswordRehasher.Outcome> counter) {
+        CachedComparisons comparisons = users.rehashed.use(cache);
+        rehasher = rehashes ? new PasswordRehasher(users.rehashed.storeIn(this), comparisons, counter) : null;
+    }
+
+    @Override
+    public @Nullable StoredPassword password(String name) {
+        return users.rehashed.password(name);
+    }
+
+    @Override
+    public void rehash(String name, String hash, byte[] password) {
+        PasswordRehasher active = rehasher;
+        if (active != null && PasswordHash.isWeak(hash) && node.formatVersion() >= FormatVersion.REHASHED_PASSWORDS) {
+            StoredPassword stored = password(name);
+            if (stored != null && stored.hash().equals(hash)) { // otherwise the hash is from a password file
+                active.offer(name, stored, password);
+            }
+        }
+    }
+
     @Override
     public boolean hasScram() {
         return users.hasScram();
@@ -438,6 +472,10 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
 
     @Override
     public void close() {
+        PasswordRehasher active = rehasher;
+        if (active != null) {
+            active.close();
+        }
         thread.shutdownNow();
     }
 }

@@ -20,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -32,6 +33,9 @@ public final class UserFile {
 
     /** The maximum number of plain-text passwords in one request. */
     public static final int PASSWORDS_MAX = 10_000;
+
+    /** Starts the error of an import that has run out of time, and gets further if it is sent again. */
+    public static final String STILL_COMPARING = "timed out comparing the passwords with the stored hashes";
 
     /** The attribute for the column of that name. */
     static final String NAMESPACE = "namespace";
@@ -55,6 +59,7 @@ public final class UserFile {
     private final int iterations;
     private final boolean isDryRun;
     private final StoredHashes storedHash;
+    private final BiPredicate<byte[], String> matches;
     private Map<String, String> storedHashes = Map.of();
 
     /** Whether the file is the complete list of users, so that an empty cell removes a value instead of keeping it. */
@@ -94,7 +99,8 @@ public final class UserFile {
         Map<String, String> of(List<String> users);
     }
 
-    private UserFile(Options options, StoredHashes storedHash) {
+    private UserFile(Options options, StoredHashes storedHash, BiPredicate<byte[], String> matches) {
+        this.matches = matches;
         this.algorithm = options.algorithm();
         this.iterations = options.iterations();
         this.isDryRun = options.isDryRun();
@@ -110,7 +116,17 @@ public final class UserFile {
      * @throws ConfigurationException if any user is invalid
      */
     public static UserFile parse(String text, Options options, StoredHashes storedHash, BooleanSupplier isLate) {
-        UserFile file = new UserFile(options, storedHash);
+        return parse(text, options, storedHash, PasswordHash::matches, isLate);
+    }
+
+    /** Like {@link #parse(String, Options, StoredHashes, BooleanSupplier)}, with the check of a password and a hash. */
+    static UserFile parse(
+            String text,
+            Options options,
+            StoredHashes storedHash,
+            BiPredicate<byte[], String> matches,
+            BooleanSupplier isLate) {
+        UserFile file = new UserFile(options, storedHash, matches);
         List<String> lines =
                 text.replaceAll("(?m)^\uFEFF+|\u001A+$", "").lines().toList();
         if (isPasswordFile(lines)) {
@@ -319,14 +335,14 @@ public final class UserFile {
         byte[] password = text.getBytes(StandardCharsets.UTF_8);
         PasswordFile.requirePassword(password);
         String stored = storedHashes.get(name);
-        if (stored != null && PasswordHash.matches(password, stored)) {
+        if (stored != null && matches.test(password, stored)) {
             return stored;
         }
         if (!isBulk) {
             return isDryRun ? PasswordHash.ofPbkdf2(password, 1) : PasswordHash.of(password, PasswordHash.COST);
         }
         warnings.add("more than " + BCRYPT_PASSWORDS_MAX + " passwords are hashed with PBKDF2 of " + BULK_ITERATIONS
-                + " iterations, which protects weak passwords less than bcrypt");
+                + " iterations, which bcrypt replaces at each user's first connection (auth.rehash-passwords)");
         return PasswordHash.ofPbkdf2(password, isDryRun ? 1 : BULK_ITERATIONS);
     }
 

@@ -108,7 +108,7 @@ public final class UserImportPlan {
             if (!user.containsKey(Users.HASH)) {
                 firstPasswords.add(name);
             }
-            user.put(Users.HASH, entry.hash());
+            users.rehashed.putHash(user, entry.hash(), user);
         } else if (isHidden(store.json(RecordKind.USER, name))) {
             throw new ConfigurationException("the user '" + name + "' is deleted; give it a password, or reset it");
         }

@@ -23,6 +23,7 @@ import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -51,6 +52,8 @@ public final class Users {
 
     /** Stands for a spread user that is not held, so that a missing lookup grants no access. */
     private static final ClusterAccounts.User UNREAD = new ClusterAccounts.User(null, true, "");
+
+    final RehashedUsers rehashed;
 
     private final AdminStore store;
     private final UserRecords records;
@@ -110,6 +113,7 @@ public final class Users {
         this.records = records;
         this.formatVersion = formatVersion;
         this.store = store;
+        this.rehashed = new RehashedUsers(store, records);
     }
 
     void onChange() {
@@ -304,6 +308,11 @@ public final class Users {
         return user == null ? null : user.getString(HASH);
     }
 
+    /** Parses a file for {@link #planImport}, like {@link UserFile#parse}. Blocks, on any thread. */
+    public UserFile readImport(String text, UserFile.Options options, BooleanSupplier isLate) {
+        return rehashed.parse(text, options, this, isLate);
+    }
+
     /**
      * Compares a file with the stored users and roles. Nothing is stored before {@link UserImportPlan#apply}.
      *
@@ -387,7 +396,10 @@ public final class Users {
             throw new ConfigurationException(
                     "the user '" + name + "' has no password, neither in the import nor in auth.password-file");
         }
-        JsonObject json = stored == null ? new JsonObject() : new JsonObject().put(HASH, stored);
+        JsonObject json = new JsonObject();
+        if (stored != null) {
+            rehashed.putHash(json, stored, existing(name));
+        }
         if (user.isRecreated() || (stored != null && existing(name).containsKey(RECREATED))) {
             json.put(RECREATED, true);
         }

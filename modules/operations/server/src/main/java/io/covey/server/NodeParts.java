@@ -3,13 +3,16 @@ package io.covey.server;
 import io.covey.auth.AuthenticatorChain;
 import io.covey.auth.password.PasswordFileAuthProvider;
 import io.covey.auth.provider.VerifiedPasswordCache;
+import io.covey.auth.rehash.PasswordRehasher;
 import io.covey.broker.Node;
+import io.covey.config.AuthKeys;
 import io.covey.config.ClusterKeys;
 import io.covey.config.NodeKeys;
 import io.covey.control.WallClock;
 import io.covey.local.BucketMemoryTracker;
 import io.covey.local.ProcessClock;
 import io.covey.observability.BrokerMetrics;
+import io.covey.observability.Metric;
 import io.covey.server.backend.Backend;
 import io.covey.server.backend.GracefulLeave;
 import io.covey.server.backend.LocalBackend;
@@ -43,6 +46,7 @@ import io.covey.wire.channel.AnonymousClients;
 import io.covey.wire.channel.ConnectionGate;
 import io.vertx.core.Vertx;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -120,6 +124,9 @@ final class NodeParts {
         boolean isDrill = settings.configuration().get(NodeKeys.DRILL);
         this.administration = new NodeAdministration(
                 running, settings.cluster() != null, () -> isDrill ? "" : NodeBackup.clusterId(backend));
+        administration
+                .state()
+                .usePasswords(passwords, settings.configuration().get(AuthKeys.REHASH_PASSWORDS), this::countRehashes);
         metrics.addFormatVersion(() -> running.serving() == null ? 0 : administration.formatVersion());
         this.sources = new NodeSources(
                 settings,
@@ -176,6 +183,12 @@ final class NodeParts {
         return chain == null || chain.methods(listener).equals(List.of(PasswordFileAuthProvider.STORED))
                 ? AnonymousClients.ALL
                 : AnonymousClients.WITHOUT_CREDENTIALS;
+    }
+
+    private void countRehashes(PasswordRehasher.Outcome outcome, int count) {
+        metrics.meters()
+                .counter(Metric.PASSWORD_REHASHES, outcome.name().toLowerCase(Locale.ROOT))
+                .add(count);
     }
 
     private void onDescriptorsExhausted() {

@@ -213,6 +213,9 @@ public final class FormatVersion {
     /** Delayed messages carry what is needed to authorize them when they are due. */
     public static final int DELAYED_SUBJECTS = 15;
 
+    /** A stronger hash of the same password may replace a user's hash. Earlier nodes would disconnect its clients. */
+    public static final int REHASHED_PASSWORDS = 15;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 15;
 

@@ -110,6 +110,16 @@ public final class PasswordHash {
         return Kind.of(hash).duration.applyAsLong(hash);
     }
 
+    /**
+     * Returns whether the hash is cheaper to attack than a new one. SCRAM needs its own hash, and the memory that Argon2
+     * takes is not comparable.
+     */
+    public static boolean isWeak(String hash) {
+        return !ScramHash.isOne(hash)
+                && !Argon2Hash.isOne(hash)
+                && duration(hash) < (1L << COST) * ITERATIONS_PER_ROUND;
+    }
+
     /** Verifies a password against the hash. */
     public static boolean matches(byte[] password, String hash) {
         return Kind.of(hash).matches.test(password, hash);

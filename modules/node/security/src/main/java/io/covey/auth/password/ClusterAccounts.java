@@ -1,5 +1,6 @@
 package io.covey.auth.password;
 
+import io.covey.auth.rehash.StoredPassword;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -66,6 +67,14 @@ public interface ClusterAccounts {
         User stored = name == null ? null : user(name);
         return stored == null ? null : stored.rules();
     }
+
+    /** Returns the password of a stored user, or null. The caller must {@link #hold} the user. */
+    default @Nullable StoredPassword password(String name) {
+        return null;
+    }
+
+    /** Reports the password that has matched a weak hash, so that a stronger one can replace it later. */
+    default void rehash(String name, String hash, byte[] password) {}
 
     /** Returns the view of a listener with its own password file: stored users can only hide those of the file. */
     default ClusterAccounts deletionsOnly() {

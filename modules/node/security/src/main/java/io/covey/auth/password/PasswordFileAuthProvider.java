@@ -10,9 +10,12 @@ import io.covey.auth.provider.AuthRequest;
 import io.covey.auth.provider.AuthResult;
 import io.covey.auth.provider.AuthThreadPool;
 import io.covey.auth.provider.VerifiedPasswordCache;
+import io.covey.auth.rehash.ReplacedHash;
+import io.covey.auth.rehash.StoredPassword;
 import io.covey.config.UnusableFileException;
 import io.covey.config.WatchedFile;
 import io.covey.connection.spi.AuthenticationStep;
+import io.covey.connection.spi.Credential;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -184,11 +187,14 @@ public final class PasswordFileAuthProvider implements AuthProvider {
         byte[] given = client.password();
         if (client.isAnonymous() || hash == null && !isLast) {
             answer.accept(AuthResult.unknown());
-        } else if (hash != null && verified.isKnown(given, hash)) {
-            answer.accept(accepted(user, hash));
+            return;
+        }
+        PasswordCredential known = user == null || hash == null ? null : new PasswordCredential(user, hash);
+        if (known != null && verified.isKnown(given, known.hash)) {
+            answer.accept(matched(known, given));
         } else {
             String slowest = users().slowest;
-            threads.find(() -> compare(user, given, hash, slowest), answer);
+            threads.find(() -> compare(user, given, known, slowest), answer);
         }
     }
 
@@ -196,34 +202,76 @@ public final class PasswordFileAuthProvider implements AuthProvider {
      * Verifies a password. Every refusal costs as much as the slowest hash, so its timing does not reveal whether the
      * user exists.
      */
-    private AuthResult compare(@Nullable String user, byte[] password, @Nullable String hash, String slowest) {
+    private AuthResult compare(
+            @Nullable String user, byte[] password, @Nullable PasswordCredential known, String slowest) {
         // Another client with the same credentials may have been verified while this one was queued.
-        if (hash != null && verified.isKnown(password, hash)) {
-            return accepted(user, hash);
+        if (known != null && verified.isKnown(password, known.hash)) {
+            return matched(known, password);
         }
-        if (hash == null || !PasswordHash.matches(password, hash)) {
-            if (hash == null || PasswordHash.duration(hash) < PasswordHash.duration(slowest)) {
+        if (known == null || !PasswordHash.matches(password, known.hash)) {
+            if (known == null || PasswordHash.duration(known.hash) < PasswordHash.duration(slowest)) {
                 PasswordHash.matches(password, slowest);
             }
             ClusterAccounts.User stored = user == null ? null : accounts.user(user);
             return AuthResult.refused(stored != null && stored.isDeleted() ? DELETED : "");
         }
-        verified.add(password, hash);
-        return accepted(user, hash);
+        verified.add(password, known.hash);
+        return matched(known, password);
     }
 
-    private AuthResult accepted(@Nullable String user, @Nullable String hash) {
-        String name = Objects.requireNonNull(user, "a password hash requires a user name");
+    private AuthResult matched(PasswordCredential credential, byte[] password) {
+        accounts.rehash(credential.user, credential.hash, password);
+        return accepted(credential);
+    }
+
+    private AuthResult accepted(PasswordCredential credential) {
         // The rules of a user with a password are complete, so that it connects while access.http.url is down.
-        Map<String, String> attributes =
-                accounts.rules(name) == null ? Map.of() : Map.of(ClientIdentity.ACL, ClientIdentity.EMPTY_ACL);
-        return new AuthResult.Accepted(name, attributes, AuthenticationStep.NO_EXPIRY, () -> {
-            String current = latest().hashOf(name);
+        Map<String, String> attributes = accounts.rules(credential.user) == null
+                ? Map.of()
+                : Map.of(ClientIdentity.ACL, ClientIdentity.EMPTY_ACL);
+        return new AuthResult.Accepted(credential.user, attributes, AuthenticationStep.NO_EXPIRY, credential);
+    }
+
+    /** Valid while the user has the same password, whose hash a stronger one may replace. */
+    private final class PasswordCredential implements Credential {
+        private final String user;
+        private volatile String hash;
+
+        /** The version of the latest record with this hash, if it has no salt by which to recognize it. */
+        private volatile long version;
+
+        PasswordCredential(String user, String hash) {
+            this.user = user;
+            this.hash = hash;
+            followVersion(accounts);
+        }
+
+        private void followVersion(ClusterAccounts current) {
+            StoredPassword stored = ReplacedHash.isSalted(hash) ? null : current.password(user);
+            if (stored != null && stored.hash().equals(hash)) {
+                version = stored.version();
+            }
+        }
+
+        @Override
+        public @Nullable String revocation() {
+            PasswordFileAuthProvider provider = latest();
+            String current = provider.hashOf(user);
             if (current == null) {
                 return DELETED;
             }
-            return current.equals(hash) ? null : "the user's password has changed";
-        });
+            if (current.equals(hash)) {
+                followVersion(provider.accounts);
+                return null;
+            }
+            StoredPassword stored = provider.accounts.password(user);
+            ReplacedHash replaced = stored == null ? null : stored.predecessor();
+            if (stored == null || replaced == null || !replaced.is(hash, version)) {
+                return "the user's password has changed";
+            }
+            hash = stored.hash();
+            return null;
+        }
     }
 
     @Override
@@ -245,7 +293,11 @@ public final class PasswordFileAuthProvider implements AuthProvider {
 
     private AuthExchange.Reply revocable(AuthExchange.Reply reply, AuthRequest client, @Nullable String hash) {
         String user = reply.verdict() instanceof AuthResult.Accepted accepted ? accepted.userName() : null;
-        return user == null ? reply : new AuthExchange.Reply(accepted(account(user, client), hash), reply.data());
+        return user == null
+                ? reply
+                : new AuthExchange.Reply(
+                        accepted(new PasswordCredential(account(user, client), Objects.requireNonNull(hash))),
+                        reply.data());
     }
 
     private ScramHash scramHash(@Nullable String hash, String user) {

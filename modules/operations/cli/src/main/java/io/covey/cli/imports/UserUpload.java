@@ -26,6 +26,10 @@ import java.util.stream.Stream;
 public final class UserUpload {
     private static final int LISTED_MAX = 1_000;
     private static final int WARNINGS_MAX = 40;
+
+    /** Enough requests for a node to compare the 10,000 passwords of one part with bcrypt hashes. */
+    private static final int ATTEMPTS_MAX = 30;
+
     private static final String NOT_IMPORTED = "; no user was imported";
     private static final String MORE_WARNINGS = "more warnings are not shown";
 
@@ -62,8 +66,17 @@ public final class UserUpload {
     }
 
     private UsersImported request(String text, boolean dryRun, boolean prune) throws InterruptedException {
-        return client.send(UsersApi.IMPORT, new UserImportRequest(dryRun, prune, body.apply(text)))
-                .value();
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return client.send(UsersApi.IMPORT, new UserImportRequest(dryRun, prune, body.apply(text)))
+                        .value();
+            } catch (ConfigurationException failed) {
+                if (attempt == ATTEMPTS_MAX
+                        || !String.valueOf(failed.getMessage()).contains(UserFile.STILL_COMPARING)) {
+                    throw failed;
+                }
+            }
+        }
     }
 
     private UsersImported sendParts(boolean dryRun, Consumer<String> accepted)

@@ -57,8 +57,7 @@ final class UserImports {
         CompletableFuture<UserFile> parsed = requests.state
                 .run(() -> request.file().passwordFile())
                 .thenApplyAsync(
-                        text -> UserFile.parse(text, options, users::hashesOf, () -> System.nanoTime() - deadline > 0),
-                        importer);
+                        text -> users.readImport(text, options, () -> System.nanoTime() - deadline > 0), importer);
         requests.await(reply.context(), parsed, file -> {
             if (request.dryRun()) {
                 requests.read(reply, () -> preview(file));
