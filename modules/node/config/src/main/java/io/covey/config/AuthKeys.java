@@ -118,6 +118,11 @@ public final class AuthKeys {
             .reloadableFromFile()
             .bool(true);
 
+    public static final Key<Boolean> JWT_ALLOW_SUPERUSER = KEYS.define("auth.jwt.allow-superuser")
+            .describe("whether the claim is_superuser grants access to all topics and groups, as in EMQX")
+            .reloadableFromFile()
+            .bool(false);
+
     public static final Key<List<String>> JWT_ISSUER = KEYS.define("auth.jwt.issuer")
             .describe("accepted values of the claim iss; empty: not checked")
             .reloadableFromFile()

@@ -217,7 +217,8 @@ public final class AuthSettings {
                 configuration.get(AuthKeys.JWT_USER_CLAIM),
                 claimRules(),
                 configuration.get(TenantKeys.ATTRIBUTE),
-                configuration.get(AuthKeys.JWT_REQUIRE_EXPIRY));
+                configuration.get(AuthKeys.JWT_REQUIRE_EXPIRY),
+                configuration.get(AuthKeys.JWT_ALLOW_SUPERUSER));
     }
 
     private List<ClaimRule> claimRules() {

@@ -46,9 +46,16 @@ public final class JwtAuthProvider implements AuthProvider {
      * @param claims the required values of other claims
      * @param tenantClaim the path of the claim that names the tenant, or the empty string
      * @param requiresExpiry whether a token without the claim {@code exp} is rejected
+     * @param allowsSuperuser whether the claim {@code is_superuser} counts. Many applications use it for their own
+     *     administrators
      */
     public record Settings(
-            boolean inUserName, String userClaim, List<ClaimRule> claims, String tenantClaim, boolean requiresExpiry) {}
+            boolean inUserName,
+            String userClaim,
+            List<ClaimRule> claims,
+            String tenantClaim,
+            boolean requiresExpiry,
+            boolean allowsSuperuser) {}
 
     public JwtAuthProvider(JwtKeySource source, Settings settings, AuthThreadPool threads) {
         this.source = source;
@@ -139,7 +146,8 @@ public final class JwtAuthProvider implements AuthProvider {
         if (tenant != null) {
             attributes.put(settings.tenantClaim, tenant);
         }
-        attributes.putAll(JsonAttributes.ofEmqxFields(claims.getClaimsMap()));
+        attributes.putAll(JsonAttributes.ofEmqxFields(
+                claims.getClaimsMap(settings.allowsSuperuser ? Set.of() : Set.of("is_superuser"))));
         return new AuthResult.Accepted(user, attributes, validMillis(claims.getExpirationTime()));
     }
 

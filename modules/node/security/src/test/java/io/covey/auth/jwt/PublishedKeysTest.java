@@ -91,7 +91,7 @@ class PublishedKeysTest {
                 HttpSettings.read(ConfigurationLoader.load(null, Map.of(), List.of(url())), AuthKeys.JWKS);
         tokens = new JwtAuthProvider(
                 new JwksKeySource(settings, 0),
-                new JwtAuthProvider.Settings(false, "sub", List.of(), "", true),
+                new JwtAuthProvider.Settings(false, "sub", List.of(), "", true, false),
                 threads);
     }
 

@@ -334,7 +334,7 @@ class TokenLogInTest {
         JwtClaims claims = claims("anna");
         claims.setClaim("client_attrs", Map.of("site", "north"));
         claims.setClaim("is_superuser", "false");
-        try (TestLogIn logIn = withKeys(SECRET)) {
+        try (TestLogIn logIn = withKeys(SECRET, "auth.jwt.allow-superuser=true")) {
             logIn.ask("u", token(claims, "HS256", HMAC, null));
             assertThat(logIn.identity.attributes())
                     .containsEntry("site", "north")
@@ -343,6 +343,17 @@ class TokenLogInTest {
             claims.setClaim("is_superuser", true);
             logIn.ask("u", token(claims, "HS256", HMAC, null));
             assertThat(logIn.identity.attributes()).containsEntry("acl", ClientIdentity.SUPERUSER_ACL);
+        }
+    }
+
+    @Test
+    void theClaimIsSuperuserGrantsNothingByDefault() throws Exception {
+        JwtClaims claims = claims("anna");
+        claims.setClaim("is_superuser", true);
+        try (TestLogIn logIn = withKeys(SECRET)) {
+            assertThat(logIn.ask("u", token(claims, "HS256", HMAC, null))).isEqualTo(ReasonCode.SUCCESS);
+
+            assertThat(logIn.identity.attributes()).doesNotContainKey("acl");
         }
     }
 
