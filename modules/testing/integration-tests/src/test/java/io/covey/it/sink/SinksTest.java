@@ -97,7 +97,7 @@ class SinksTest {
         awaitLog(node, "rule failed on a message, which becomes a dead letter; sink=pong");
         connect(node, "late").subscribe("in/#", 1).receive("in/again", "{\"to\":\"again\",\"t\":[81]}");
 
-        connect(node, "pump/commands").publish("in/first", "{\"t\":0}", 3);
+        connect(node, "pump/commands").publish("in/first", "{\"t\":0}", 1);
         awaitLog(node, "the value of ${clientid} contains /");
 
         open(node, new ConnectBytes(Mqtt.V5, "mortal").will("in/will", "{\"t\":0}", 0, false), 0)
