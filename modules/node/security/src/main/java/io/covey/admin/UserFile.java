@@ -1,7 +1,8 @@
 package io.covey.admin;
 
-import io.covey.admin.UserTable.Column;
-import io.covey.admin.UserTable.Row;
+import io.covey.admin.table.UserTable;
+import io.covey.admin.table.UserTable.Column;
+import io.covey.admin.table.UserTable.Row;
 import io.covey.auth.hash.PasswordHash;
 import io.covey.auth.hash.SaltedDigest;
 import io.covey.auth.password.PasswordFile;

@@ -1,6 +1,6 @@
 package io.covey.cli.imports;
 
-import io.covey.admin.CsvHeaders;
+import io.covey.admin.table.CsvHeaders;
 import io.covey.config.TextFile;
 import java.io.BufferedReader;
 import java.io.IOException;

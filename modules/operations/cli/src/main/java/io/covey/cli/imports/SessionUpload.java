@@ -1,6 +1,6 @@
 package io.covey.cli.imports;
 
-import io.covey.admin.CsvHeaders;
+import io.covey.admin.table.CsvHeaders;
 import io.covey.api.SessionsApi;
 import io.covey.api.SessionsApi.ImportedLine;
 import io.covey.api.SessionsApi.SessionImport;

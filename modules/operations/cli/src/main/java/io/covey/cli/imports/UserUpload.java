@@ -1,7 +1,7 @@
 package io.covey.cli.imports;
 
-import io.covey.admin.CsvHeaders;
 import io.covey.admin.UserFile;
+import io.covey.admin.table.CsvHeaders;
 import io.covey.api.ChangeStatus;
 import io.covey.api.UsersApi;
 import io.covey.api.UsersApi.ImportTally;

@@ -2,8 +2,8 @@ package io.covey.cli.imports;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.covey.admin.CsvHeaders;
-import io.covey.admin.CsvLine;
+import io.covey.admin.table.CsvHeaders;
+import io.covey.admin.table.CsvLine;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;

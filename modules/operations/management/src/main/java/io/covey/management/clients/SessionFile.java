@@ -1,7 +1,7 @@
 package io.covey.management.clients;
 
-import io.covey.admin.CsvHeaders;
-import io.covey.admin.CsvLine;
+import io.covey.admin.table.CsvHeaders;
+import io.covey.admin.table.CsvLine;
 import io.covey.api.SessionsApi.SessionTemplate;
 import io.covey.broker.operator.PreparedSession;
 import io.covey.config.ConfigurationException;

@@ -1,4 +1,4 @@
-package io.covey.admin;
+package io.covey.admin.table;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.covey.config.ConfigurationException;
@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the rows of a CSV, JSON or YAML file with users. An error never quotes a cell, which may be a password. */
-final class UserTable {
+public final class UserTable {
 
     private static final Pattern SECTION = Pattern.compile("(users|roles):(\\s.*)?");
     private static final String USERS = "users";
@@ -30,21 +30,20 @@ final class UserTable {
 
     private static final Pattern NOT_A_LETTER = Pattern.compile("[^\\p{L}\\p{N}]");
 
-    final List<Row> rows = new ArrayList<>();
-    final Set<String> ignoredColumns = new LinkedHashSet<>();
+    public final List<Row> rows = new ArrayList<>();
+    public final Set<String> ignoredColumns = new LinkedHashSet<>();
 
     /** The columns that the file has, even if their cells are empty. */
-    final Set<Column> present = EnumSet.noneOf(Column.class);
+    public final Set<Column> present = EnumSet.noneOf(Column.class);
 
     /** The rules of each role, or null if the file has no section for roles. */
-    @Nullable
-    Map<String, List<String>> roles;
+    public @Nullable Map<String, List<String>> roles;
 
     /** Whether the file has the sections users and roles. Each of its entries then describes a user completely. */
-    boolean isDocument;
+    public boolean isDocument;
 
     /** The columns and their names, without case, spaces and punctuation. */
-    enum Column {
+    public enum Column {
         USER("userid", "user", "username", "用户名"),
         PASSWORD("password", "密码"),
         PASSWORD_HASH("passwordhash"),
@@ -71,8 +70,8 @@ final class UserTable {
     }
 
     /** @param place the line or entry, for error messages */
-    record Row(String place, Map<Column, String> cells) {
-        String get(Column column) {
+    public record Row(String place, Map<Column, String> cells) {
+        public String get(Column column) {
             return cells.getOrDefault(column, "");
         }
     }
@@ -80,7 +79,7 @@ final class UserTable {
     private UserTable() {}
 
     /** Returns null if the lines are neither JSON, YAML nor CSV with a header. */
-    static @Nullable UserTable read(List<String> lines) {
+    public static @Nullable UserTable read(List<String> lines) {
         UserTable table = new UserTable();
         String text = String.join("\n", lines);
         if (isJson(text)) {
@@ -102,11 +101,11 @@ final class UserTable {
         return null;
     }
 
-    static boolean isJson(String text) {
+    public static boolean isJson(String text) {
         return text.stripLeading().startsWith("[") || text.stripLeading().startsWith("{");
     }
 
-    static boolean isYaml(List<String> lines) {
+    public static boolean isYaml(List<String> lines) {
         return lines.stream().anyMatch(SECTION.asMatchPredicate());
     }
 

@@ -1,4 +1,4 @@
-package io.covey.admin;
+package io.covey.admin.table;
 
 import java.util.regex.Pattern;
 import java.util.stream.Stream;

@@ -1,4 +1,4 @@
-package io.covey.admin;
+package io.covey.admin.table;
 
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.dataformat.csv.CsvFactory;
