@@ -310,6 +310,9 @@ public final class BucketState {
             case FIND_SESSIONS -> ranked.find((MaintenanceCommand.FindSessions) command, nowMillis);
             case READ_QUEUE -> queries.read((MaintenanceCommand.ReadQueue) command);
             case PURGE_QUEUE -> queries.remove((MaintenanceCommand.PurgeQueue) command);
+            case PURGE_OLDEST -> queries.remove((MaintenanceCommand.PurgeOldest) command);
+            case READ_QUEUE_AFTER -> queries.read((MaintenanceCommand.ReadQueueAfter) command);
+            case READ_DELAYED -> delayed.read(((MaintenanceCommand.ReadDelayed) command).key());
             case START_MOVE -> moves.start((MaintenanceCommand.StartMove) command);
             case APPEND_MOVED -> moves.append((MaintenanceCommand.AppendMoved) command, nowMillis);
             case FINISH_MOVE -> moves.finish((MaintenanceCommand.FinishMove) command, nowMillis);

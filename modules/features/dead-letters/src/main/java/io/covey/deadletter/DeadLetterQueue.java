@@ -99,18 +99,55 @@ public final class DeadLetterQueue {
         });
     }
 
+    /** Returns the number of dead letters. */
+    public CompletableFuture<Long> count() {
+        return describe().thenApply(queue -> queue == null ? 0L : queue.queue().messages());
+    }
+
+    /** Returns the number of dead letters on a tenant's topics. */
+    public CompletableFuture<Long> count(String tenant) {
+        return requireOwners()
+                .thenCompose(supported -> continuePurge(tenant, new TenantPurge(0, 0, 0), System.nanoTime()))
+                .thenApply(TenantPurge::left);
+    }
+
+    private CompletableFuture<Boolean> requireOwners() {
+        Node node = serving.get();
+        return node != null && node.state().members().formatVersion() < FormatVersion.DEAD_LETTER_OWNERS
+                ? CompletableFuture.failedFuture(new DeadLetterException("a purge of one tenant needs format version "
+                        + FormatVersion.DEAD_LETTER_OWNERS + "; complete the upgrade"))
+                : CompletableFuture.completedFuture(true);
+    }
+
+    /**
+     * Deletes some of the oldest {@code max} dead letters, up to the first that failed after a cluster time. Returns
+     * their number, which is 0 if none is left. Requires {@link FormatVersion#BOUNDED_PURGES}.
+     */
+    public CompletableFuture<Long> purgeOldest(long max, long untilMillis) {
+        return describe()
+                .thenCompose(queue -> {
+                    if (queue != null && queue.owner() != null) {
+                        throw new DeadLetterException(REPLAY_RUNNING);
+                    }
+                    return command(new MaintenanceCommand.PurgeOldest(id, max, untilMillis));
+                })
+                .thenApply(result -> {
+                    long purged = ((Result.MessagesDropped) result).messages();
+                    if (purged > 0) {
+                        LOG.info("dead letters purged; queue={} count={}", id, purged);
+                    }
+                    return purged;
+                });
+    }
+
     /**
      * Deletes a tenant's dead letters among the oldest {@code max}, for at most a few seconds. The other examined ones
      * move to the end of the queue, so a caller continues with the remaining number until they are in order again.
      */
     public CompletableFuture<TenantPurge> purgeTenant(String tenant, long max) {
-        Node node = serving.get();
-        if (node != null && node.state().members().formatVersion() < FormatVersion.DEAD_LETTER_OWNERS) {
-            return CompletableFuture.failedFuture(new DeadLetterException("a purge of one tenant needs format version "
-                    + FormatVersion.DEAD_LETTER_OWNERS + "; complete the upgrade"));
-        }
         long deadlineNanos = System.nanoTime() + PURGE_SLICE.toNanos();
-        return describe()
+        return requireOwners()
+                .thenCompose(supported -> describe())
                 .thenApply(
                         queue -> queue == null ? 0 : Math.min(max, queue.queue().messages()))
                 .thenCompose(wanted -> continuePurge(tenant, new TenantPurge(0, wanted, 0), deadlineNanos))

@@ -4,6 +4,7 @@ import io.covey.broker.operator.SessionCallback;
 import io.covey.broker.query.QueryCallback;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.command.SessionFilter;
 import io.covey.bucket.command.SessionSelection;
 
 /**
@@ -21,6 +22,6 @@ public interface Sessions {
             int max,
             QueryCallback<Result.SessionSummary> answer);
 
-    /** Deletes all selected sessions whose clients are offline. */
-    void end(SessionSelection selection, QueryCallback<Result.SessionSummary> answer);
+    /** Lists one page of sessions, in the order of their client ids. */
+    void find(SessionFilter filter, String after, int max, QueryCallback<Result.SessionSummary> answer);
 }

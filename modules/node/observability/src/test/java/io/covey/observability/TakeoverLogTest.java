@@ -10,6 +10,7 @@ import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.Result.QueueStatistics;
 import io.covey.bucket.command.Result.SessionDescription;
+import io.covey.bucket.command.SessionFilter;
 import io.covey.bucket.command.SessionSelection;
 import io.covey.connection.ConnectionSnapshot;
 import io.covey.protocol.ProtocolVersion;
@@ -49,7 +50,7 @@ class TakeoverLogTest {
             }
 
             @Override
-            public void end(SessionSelection selection, QueryCallback<Result.SessionSummary> answer) {
+            public void find(SessionFilter filter, String after, int max, QueryCallback<Result.SessionSummary> answer) {
                 throw new AssertionError("not asked for");
             }
         });

@@ -25,6 +25,7 @@ public final class BansApi {
     public static final Endpoint<BanRequest, BanAdded> ADD = Endpoint.post("/api/v1/bans")
             .id("postBans")
             .summary("Ban and disconnect a client id, user, address or network")
+            .error(409, "A longer ban exists, and replace is false")
             .build(BanRequest.class, BanAdded.class);
 
     public static final Endpoint<BanKey, ChangeStatus> LIFT = Endpoint.delete("/api/v1/bans")
@@ -54,7 +55,8 @@ public final class BansApi {
             String value,
             @MaxLength(500) @Default("") String reason,
             @Doc("the duration; permanent if omitted or 0") @Range(min = 0, max = SECONDS_MAX) @Default("0")
-                    long seconds) {}
+                    long seconds,
+            @Doc("if true, replace an existing ban even if that shortens it") @Default("false") boolean replace) {}
 
     /** The response of {@link #ADD}. */
     public record BanAdded(Ban ban, @JsonUnwrapped ChangeStatus status) {}

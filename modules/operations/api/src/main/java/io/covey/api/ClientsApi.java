@@ -8,13 +8,17 @@ import io.covey.api.SessionsApi.ConnectionView;
 import io.covey.api.SessionsApi.QueueStatus;
 import io.covey.api.SessionsApi.Sending;
 import io.covey.api.SessionsApi.SubscriptionView;
+import io.covey.api.binding.Alias;
 import io.covey.api.binding.Body;
 import io.covey.api.binding.Default;
 import io.covey.api.binding.Doc;
 import io.covey.api.binding.Endpoint;
 import io.covey.api.binding.OmitIfNull;
 import io.covey.api.binding.OneOf;
+import io.covey.api.binding.OnlyWith;
 import io.covey.api.binding.Range;
+import io.covey.api.confirm.Confirmation;
+import io.covey.api.confirm.Effect;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +34,10 @@ public final class ClientsApi {
     public static final Endpoint<BulkAction, ActionResult> ACT_ON_ALL = Endpoint.post("/api/v1/clients/actions")
             .id("postClientsActions")
             .summary("Run an action on all matching clients")
-            .description("At least one filter is required; clientId=* matches all clients.")
+            .error(409, "clientId is a pattern and also looks like a client id")
+            .description(
+                    "At least one filter is required; clientId=* matches all clients. The sessions of bridges and sinks are selected only if clientId starts with $bridge/ or $sink/.")
+            .error(412, Confirmation.OUTDATED)
             .build(BulkAction.class, ActionResult.class);
 
     public static final Endpoint<ClientPath, Client> SHOW = Endpoint.get("/api/v1/clients/{clientId}")
@@ -41,7 +48,7 @@ public final class ClientsApi {
 
     public static final Endpoint<QueueQuery, QueuePage> QUEUE = Endpoint.get("/api/v1/clients/{clientId}/queue")
             .id("getClientsClientidQueue")
-            .summary("List the first messages in a client's queue")
+            .summary("List the messages in a client's queue, the oldest first")
             .error(404, "The client does not exist")
             .build(QueueQuery.class, QueuePage.class);
 
@@ -55,22 +62,25 @@ public final class ClientsApi {
             .id("postClientsClientidActions")
             .summary("Run an action on one client")
             .error(404, "The client does not exist")
+            .error(412, Confirmation.OUTDATED)
             .build(SingleAction.class, ActionResult.class);
 
     private ClientsApi() {}
 
     /** The conditions that select clients. Null matches every client. */
     public record ClientSelector(
-            @Doc("a substring of the client id, or a pattern for the whole id if it contains *") @Nullable
+            @Doc("a substring of the client id, or a pattern for the whole id if it contains *; \\* is an asterisk")
+                    @Nullable
                     String clientId,
             @Doc("a substring of the authenticated user, or a pattern if it contains *") @Nullable String user,
             @Doc("a prefix of the client's address, such as 10.1.") @Nullable String address,
             @Doc("the name of the listener") @Nullable String listener,
             @Doc("the MQTT version") @OneOf({"3.1", "3.1.1", "5.0"}) @Nullable String protocol,
-            @Doc("connected, or away for an offline client") @OneOf({"connected", "away"}) @Nullable String state,
+            @Doc("away is a synonym of offline") @OneOf({"connected", "offline", "away"}) @Nullable String state,
             @Doc("if true, only clients with queued messages") @Nullable Boolean queued,
             @Doc("if true, only clients whose queues have dropped messages") @Nullable Boolean dropped,
-            @Doc("only clients that have been offline for at least this many seconds")
+            @Doc("only clients that have been offline for at least this many seconds; also named offlineSeconds")
+                    @Alias("offlineSeconds")
                     @Range(min = 0, max = 3_162_240_000L)
                     @Nullable
                     Long awaySeconds,
@@ -158,10 +168,16 @@ public final class ClientsApi {
             @Doc("the client id, percent-encoded: a/b is a%2Fb") String clientId,
             @Doc("the maximum number of results") @Range(min = 1, max = 1_000) @Default("20") int limit,
             @Doc("payloads are truncated to this many bytes") @Range(min = 0, max = 65_536) @Default("1024")
-                    int payloadBytes) {}
+                    int payloadBytes,
+            @Doc("the pagination cursor: `next` from the previous page") @Range(min = 0) @Nullable Long after) {}
 
     /** The response of {@link #QUEUE}. */
-    public record QueuePage(List<QueuedMessage> messages, long total) {}
+    public record QueuePage(
+            List<QueuedMessage> messages,
+            long total,
+            @Doc("the cursor to pass as `after` for the next page; null if no more messages can be listed") @Nullable
+                    Long next,
+            @Doc("the messages after the last page that cannot be listed, because they are on disk") long unlisted) {}
 
     /** An element of {@link QueuePage#messages}. */
     public record QueuedMessage(
@@ -173,32 +189,57 @@ public final class ClientsApi {
     public record BulkAction(
             @JsonUnwrapped ClientSelector selector,
             @Doc("the pagination cursor: `next` from the previous response") @Nullable String after,
-            @Doc("if true, return what would be affected without changing anything") @Default("false") boolean dryRun,
+            @JsonUnwrapped Confirmation confirmation,
+            @Doc(Confirmation.WITH_NEW_MESSAGES) @OnlyWith(field = "confirm") @Default("false") boolean withNewMessages,
             @Body ActionRequest action) {}
 
     /** The request of {@link #ACT}. */
     public record SingleAction(
-            @Doc("the client id, percent-encoded: a/b is a%2Fb") String clientId, @Body ActionRequest action) {}
+            @Doc("the client id, percent-encoded: a/b is a%2Fb") String clientId,
+            @JsonUnwrapped Confirmation confirmation,
+            @Doc(Confirmation.WITH_NEW_MESSAGES) @OnlyWith(field = "confirm") @Default("false") boolean withNewMessages,
+            @Body ActionRequest action) {}
 
     /** An action on one or more clients. */
     @JsonTypeName("ClientAction")
     public record ActionRequest(
             @Doc(
-                            "disconnect closes the connection; end also deletes the session and its queue; purge "
+                            "disconnect closes the connection; end or delete also deletes the session and its queue; purge "
                                     + "deletes the queued messages; subscribe and unsubscribe change a subscription on the "
                                     + "client's behalf, even while it is offline; move transfers the queued messages to another"
                                     + " client; bind gives the session to another user; unbind gives it to the next user who connects")
-                    @OneOf({"disconnect", "end", "purge", "subscribe", "unsubscribe", "move", "bind", "unbind"})
+                    @OneOf({"disconnect", "end", "delete", "purge", "subscribe", "unsubscribe", "move", "bind", "unbind"
+                    })
                     String action,
-            @Doc("for subscribe and unsubscribe: a Topic Filter") @Default("") String filter,
-            @Doc("for subscribe: the maximum QoS") @Range(min = 0, max = 2) @Default("1") int qos,
-            @Doc("for subscribe: the client does not receive its own messages") @Default("false") boolean noLocal,
-            @Doc("for subscribe: messages keep their RETAIN flag") @Default("false") boolean retainAsPublished,
+            @Doc("for subscribe and unsubscribe: a Topic Filter")
+                    @OnlyWith(
+                            field = "action",
+                            values = {"subscribe", "unsubscribe"})
+                    @Default("")
+                    String filter,
+            @Doc("for subscribe: the maximum QoS")
+                    @Range(min = 0, max = 2)
+                    @OnlyWith(field = "action", values = "subscribe")
+                    @Default("1")
+                    int qos,
+            @Doc("for subscribe: the client does not receive its own messages")
+                    @OnlyWith(field = "action", values = "subscribe")
+                    @Default("false")
+                    boolean noLocal,
+            @Doc("for subscribe: messages keep their RETAIN flag")
+                    @OnlyWith(field = "action", values = "subscribe")
+                    @Default("false")
+                    boolean retainAsPublished,
             @Doc("for subscribe: send retained messages always (0), only for a new subscription (1), or " + "never (2)")
                     @Range(min = 0, max = 2)
+                    @OnlyWith(field = "action", values = "subscribe")
                     @Default("0")
                     int retainHandling,
-            @Doc("for move: the client id whose session receives the messages; for bind: the new owner") @Default("")
+            @Doc("for move: the client id whose session receives the messages; for bind: the new owner")
+                    @Default("")
+                    @OnlyWith(
+                            field = "action",
+                            values = {"move", "bind"})
                     String to) {
         /** Creates an action that has no arguments. */
         public static ActionRequest of(String action) {
@@ -227,8 +268,10 @@ public final class ClientsApi {
             @Doc("the first 100 matching client ids") List<String> clients,
             @Doc("whether this was a dry run, which changes nothing") boolean dryRun,
             Missing missing,
-            @Doc("whether more clients match; one request acts on at most 10,000") boolean more,
-            @Doc("the cursor to pass as `after` to continue; null if no more clients match") @Nullable String next) {}
+            @Doc("whether more clients match; a request without confirm acts on at most 10,000") boolean more,
+            @Doc("the cursor to pass as `after` to continue; null if no more clients match, and with confirm") @Nullable
+                    String next,
+            Effect effect) {}
 
     /** An element of {@link ActionResult#failed}. */
     public record ClientError(String clientId, String error) {}

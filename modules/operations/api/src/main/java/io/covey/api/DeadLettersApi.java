@@ -1,12 +1,16 @@
 package io.covey.api;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.covey.api.binding.Default;
 import io.covey.api.binding.Doc;
 import io.covey.api.binding.Endpoint;
 import io.covey.api.binding.OmitIfNull;
 import io.covey.api.binding.OneOf;
+import io.covey.api.binding.OnlyWith;
 import io.covey.api.binding.PayloadData;
 import io.covey.api.binding.Range;
+import io.covey.api.confirm.Confirmation;
+import io.covey.api.confirm.Effect;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +57,7 @@ public final class DeadLettersApi {
                                                 + " to the end. If remaining is above 0, repeat it with that number as limit,"
                                                 + " which restores their order.")
                         .error(404, notFound)
+                        .error(412, Confirmation.OUTDATED)
                         .build(PurgeRequest.class, Purged.class),
                 Endpoint.post(path + "/replay")
                         .id("post" + id + "Replay")
@@ -100,14 +105,19 @@ public final class DeadLettersApi {
                     @OneOf({"message", "row"})
                     @OmitIfNull
                     @Nullable
-                    String kind) {}
+                    String kind,
+            @Doc("whether the payload is cut at payloadBytes") @OmitIfNull @Nullable Boolean truncated) {}
 
     /** The request of {@link DeadLetterEndpoints#purge}. */
     public record PurgeRequest(
             String name,
             @Doc("delete only the dead letters on this tenant's topics") @Nullable String tenant,
-            @Doc("with tenant: examine only this many of the oldest dead letters") @Range(min = 1) @Nullable
-                    Long limit) {}
+            @Doc("with tenant: examine only this many of the oldest dead letters")
+                    @OnlyWith(field = "tenant")
+                    @Range(min = 1)
+                    @Nullable
+                    Long limit,
+            @JsonUnwrapped Confirmation confirmation) {}
 
     /** The response of {@link DeadLetterEndpoints#purge}. */
     public record Purged(
@@ -115,7 +125,8 @@ public final class DeadLettersApi {
             @Doc("with tenant: the requested dead letters that this request has not examined") @OmitIfNull @Nullable
                     Long remaining,
             @Doc("with tenant: its dead letters that the queue still has, including new ones") @OmitIfNull @Nullable
-                    Long left) {}
+                    Long left,
+            Effect effect) {}
 
     /** The request of {@link DeadLetterEndpoints#replay}. */
     public record ReplayRequest(

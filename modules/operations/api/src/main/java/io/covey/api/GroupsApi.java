@@ -6,6 +6,8 @@ import io.covey.api.binding.Default;
 import io.covey.api.binding.Doc;
 import io.covey.api.binding.Endpoint;
 import io.covey.api.binding.OneOf;
+import io.covey.api.confirm.Confirmation;
+import io.covey.api.confirm.Effect;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +41,10 @@ public final class GroupsApi {
             .summary("Delete the declaration and the dead letters of a group")
             .description("Its messages are deleted as soon as it has no member.")
             .error(404, NOT_FOUND)
-            .error(409, "The group has messages or dead letters and force is false, or a node's file has the group")
+            .error(
+                    409,
+                    "The group has messages or dead letters and neither confirm nor force is given, or a node's file has the group")
+            .error(412, Confirmation.OUTDATED)
             .build(GroupDeletion.class, GroupDeleted.class);
 
     private GroupsApi() {}
@@ -99,12 +104,16 @@ public final class GroupsApi {
 
     /** The request of {@link #DELETE}. */
     public record GroupDeletion(
-            String name, @Doc("confirms the deletion of messages and dead letters") @Default("false") boolean force) {}
+            String name,
+            @Doc("deletes all messages and dead letters, also those that no dry run has counted") @Default("false")
+                    boolean force,
+            @JsonUnwrapped Confirmation confirmation) {}
 
     /** The response of {@link #DELETE}. */
     public record GroupDeleted(
             @Doc("the messages that the group had") long messages,
             @Doc("the members that keep the group and its messages until they leave") int members,
             @Doc("the deleted dead letters") long deadLetters,
-            @Doc("these nodes declare the group again if their files have it") Missing missing) {}
+            @Doc("these nodes declare the group again if their files have it") Missing missing,
+            Effect effect) {}
 }

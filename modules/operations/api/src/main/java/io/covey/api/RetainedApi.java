@@ -1,5 +1,6 @@
 package io.covey.api;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.covey.api.MessagesApi.MessageView;
 import io.covey.api.TopicsApi.LevelQuery;
 import io.covey.api.binding.Default;
@@ -8,6 +9,8 @@ import io.covey.api.binding.Endpoint;
 import io.covey.api.binding.OmitIfNull;
 import io.covey.api.binding.OneOf;
 import io.covey.api.binding.Range;
+import io.covey.api.confirm.Confirmation;
+import io.covey.api.confirm.Effect;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +26,7 @@ public final class RetainedApi {
             .summary("Delete retained messages")
             .description(
                     "Each message is deleted by publishing an empty retained message, which subscribers " + "receive.")
+            .error(412, Confirmation.OUTDATED)
             .build(RetainedDeletion.class, RetainedDeleted.class);
 
     public static final Endpoint<LevelQuery, RetainedTree> TREE = Endpoint.get("/api/v1/retained/tree")
@@ -60,17 +64,17 @@ public final class RetainedApi {
                     @Range(min = 0, max = 3_162_240_000L)
                     @Default("0")
                     long olderSeconds,
-            @Doc("if true, return what would be affected without changing anything") @Default("false")
-                    boolean dryRun) {}
+            @JsonUnwrapped Confirmation confirmation) {}
 
     /** The response of {@link #DELETE}. */
     public record RetainedDeleted(
             long selected,
             long deleted,
             @Doc("the first 100 matching topics") List<String> topics,
-            @Doc("whether more messages match; one request deletes at most 10,000") boolean more,
+            @Doc("whether more messages match; a request without confirm deletes at most 10,000") boolean more,
             boolean dryRun,
-            Missing missing) {}
+            Missing missing,
+            Effect effect) {}
 
     /** The response of {@link #TREE}. */
     public record RetainedTree(

@@ -1,14 +1,19 @@
 package io.covey.api;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.covey.api.ClientsApi.ClientPath;
+import io.covey.api.binding.Alias;
 import io.covey.api.binding.Body;
 import io.covey.api.binding.Default;
 import io.covey.api.binding.Doc;
 import io.covey.api.binding.Endpoint;
 import io.covey.api.binding.OmitIfNull;
 import io.covey.api.binding.OneOf;
+import io.covey.api.binding.OnlyWith;
 import io.covey.api.binding.Range;
+import io.covey.api.confirm.Confirmation;
+import io.covey.api.confirm.Effect;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +29,9 @@ public final class SessionsApi {
     public static final Endpoint<BulkDeletion, SessionList> DELETE_MATCHING = Endpoint.delete("/api/v1/sessions")
             .id("deleteSessions")
             .summary("Delete matching offline sessions")
+            .description("The sessions of bridges and sinks are selected only if match starts with $bridge/ or $sink/.")
+            .error(409, "match is a pattern and also looks like a client id")
+            .error(412, Confirmation.OUTDATED)
             .build(BulkDeletion.class, SessionList.class);
 
     public static final Endpoint<ClientPath, SessionView> SHOW = Endpoint.get("/api/v1/sessions/{clientId}")
@@ -37,6 +45,7 @@ public final class SessionsApi {
             .id("deleteSessionsClientid")
             .summary("Delete an offline session")
             .allowsSlashes()
+            .error(412, Confirmation.OUTDATED)
             .build(SessionDeletion.class, SessionList.class);
 
     public static final Endpoint<SessionCreation, SessionCreated> CREATE = Endpoint.put("/api/v1/sessions/{clientId}")
@@ -120,27 +129,36 @@ public final class SessionsApi {
 
     /** The request of {@link #LIST}. */
     public record SessionQuery(
-            @Doc("a client id pattern, in which * matches any characters") @Nullable String match,
-            @Range(min = 0) @Nullable Long absentSeconds,
-            @OneOf({"absent", "queue"}) @Default("absent") String order,
+            @Doc("a client id pattern, in which * matches any characters and \\* is an asterisk") @Nullable
+                    String match,
+            @Doc("the minimum offline time; also named offlineSeconds")
+                    @Alias("offlineSeconds")
+                    @Range(min = 0)
+                    @Nullable
+                    Long absentSeconds,
+            @Doc("absent is a synonym of offline") @OneOf({"offline", "absent", "queue"}) @Default("absent")
+                    String order,
             @Doc("the maximum number of results") @Range(min = 1, max = 1_000) @Default("50") int limit) {}
 
     /** The request of {@link #DELETE_MATCHING}. */
     public record BulkDeletion(
-            @Doc("a client id pattern, in which * matches any characters") @Nullable String match,
-            @Range(min = 0) @Nullable Long absentSeconds,
-            @Doc("if true, change nothing and return the number of matching sessions (`selected`) and the "
-                            + "first 50")
-                    @Default("false")
-                    boolean dryRun) {}
+            @Doc("a client id pattern, in which * matches any characters and \\* is an asterisk") @Nullable
+                    String match,
+            @Doc("the minimum offline time; also named offlineSeconds")
+                    @Alias("offlineSeconds")
+                    @Range(min = 0)
+                    @Nullable
+                    Long absentSeconds,
+            @JsonUnwrapped Confirmation confirmation,
+            @Doc(Confirmation.WITH_NEW_MESSAGES) @OnlyWith(field = "confirm") @Default("false")
+                    boolean withNewMessages) {}
 
     /** The request of {@link #DELETE}. */
     public record SessionDeletion(
             @Doc("the client id, percent-encoded: a/b is a%2Fb") String clientId,
-            @Doc("if true, change nothing and return the number of matching sessions (`selected`) and the "
-                            + "first 50")
-                    @Default("false")
-                    boolean dryRun) {}
+            @JsonUnwrapped Confirmation confirmation,
+            @Doc(Confirmation.WITH_NEW_MESSAGES) @OnlyWith(field = "confirm") @Default("false")
+                    boolean withNewMessages) {}
 
     /** The response of {@link #LIST}. */
     public record SessionList(
@@ -149,7 +167,8 @@ public final class SessionsApi {
             @Doc("the number of partitions that did not respond") long partitionsMissing,
             @Doc("the numbers of those partitions; absent if there are none") @OmitIfNull @Nullable
                     List<Integer> partitionIds,
-            @Doc("the first matching sessions") List<SessionEntry> sessions) {}
+            @Doc("the first matching sessions") List<SessionEntry> sessions,
+            @OmitIfNull @Nullable Effect effect) {}
 
     /** An element of {@link SessionList#sessions}. */
     public record SessionEntry(

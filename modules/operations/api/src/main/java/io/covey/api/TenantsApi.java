@@ -1,12 +1,16 @@
 package io.covey.api;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.covey.api.ConfigurationApi.SettingsChanged;
 import io.covey.api.binding.Default;
 import io.covey.api.binding.Doc;
 import io.covey.api.binding.Endpoint;
 import io.covey.api.binding.OmitIfNull;
 import io.covey.api.binding.OneOf;
+import io.covey.api.binding.OnlyWith;
 import io.covey.api.binding.Range;
+import io.covey.api.confirm.Confirmation;
+import io.covey.api.confirm.Effect;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +46,10 @@ public final class TenantsApi {
     public static final Endpoint<DeletionRequest, TenantDeleted> DELETE = Endpoint.delete("/api/v1/tenants/{name}")
             .id("deleteTenantsName")
             .summary("Delete the sessions, queues, delayed messages and retained messages of a suspended tenant")
-            .error(409, "The tenant is not suspended, or tenants are not enabled")
+            .error(
+                    409,
+                    "The tenant is not suspended, tenants are not enabled, or a confirmed request finds its messages in a shared queue")
+            .error(412, Confirmation.OUTDATED)
             .build(DeletionRequest.class, TenantDeleted.class);
 
     public static final Endpoint<AdoptionRequest, SessionsAdopted> ADOPT = Endpoint.post("/api/v1/tenants/{name}/adopt")
@@ -99,15 +106,22 @@ public final class TenantsApi {
             @Doc("the number of sessions, messages, users and tokens that this request has deleted") int deleted,
             @Doc("whether no data is left, and with purge no user; repeat the request until it is true")
                     boolean complete,
-            @Doc("the backends, groups, bridges and sinks that must still consume its messages") List<String> queues,
+            @Doc(
+                            "the backends, groups, bridges and sinks that must still consume its messages; nothing is deleted until they have")
+                    List<String> queues,
             @Doc("up to 1,000 of its remaining users; listed once its data is deleted") List<String> users,
             @Doc("the remaining tokens for its topics; listed once its data is deleted") List<String> tokens,
             @Doc("its groups that remain in the configuration") List<String> groups,
-            Missing missing) {}
+            Missing missing,
+            Effect effect) {}
 
     /** The request of {@link #DELETE}. */
     public record DeletionRequest(
-            String name, @Doc("also deletes its users, tokens and groups") @Default("false") boolean purge) {}
+            String name,
+            @Doc("also deletes its users, tokens and groups") @Default("false") boolean purge,
+            @JsonUnwrapped Confirmation confirmation,
+            @Doc(Confirmation.WITH_NEW_MESSAGES) @OnlyWith(field = "confirm") @Default("false")
+                    boolean withNewMessages) {}
 
     /** The request of {@link #ADOPT}. */
     public record AdoptionRequest(

@@ -8,6 +8,8 @@ import io.covey.api.binding.Endpoint;
 import io.covey.api.binding.OmitIfNull;
 import io.covey.api.binding.OneOf;
 import io.covey.api.binding.Range;
+import io.covey.api.confirm.Confirmation;
+import io.covey.api.confirm.Effect;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +57,7 @@ public final class UsersApi {
             .summary("Import the users of a password, CSV, JSON or YAML file")
             .description("The body may have 19 MiB. If a line is invalid, no user is imported. Clients of unchanged"
                     + " users stay connected.")
+            .error(412, Confirmation.OUTDATED)
             .build(UserImportRequest.class, UsersImported.class);
 
     public static final Endpoint<Void, RoleList> LIST_ROLES = Endpoint.get("/api/v1/roles")
@@ -72,7 +75,8 @@ public final class UsersApi {
     public static final Endpoint<RoleUpdate, ChangeStatus> SAVE_ROLE = Endpoint.put("/api/v1/roles/{role}")
             .id("putRolesRole")
             .summary("Create a role or replace its rules")
-            .error(412, "If-Match does not have the current version")
+            .description("With the header If-None-Match: *, an existing role is not replaced.")
+            .error(412, "If-Match does not have the current version, or the role exists despite If-None-Match")
             .build(RoleUpdate.class, ChangeStatus.class);
 
     public static final Endpoint<RolePath, ChangeStatus> DELETE_ROLE = Endpoint.delete("/api/v1/roles/{role}")
@@ -145,7 +149,7 @@ public final class UsersApi {
 
     /** The request of {@link #IMPORT}. */
     public record UserImportRequest(
-            @Doc("if true, return what would change without changing anything") @Default("false") boolean dryRun,
+            @JsonUnwrapped Confirmation confirmation,
             @Doc("if true, delete the stored users that the file lacks, and the roles if it defines roles")
                     @Default("false")
                     boolean prune,
@@ -176,6 +180,7 @@ public final class UsersApi {
             ImportTally roles,
             @Doc("the first 1,000 users and roles that differ") List<ImportChange> changes,
             boolean dryRun,
+            @OmitIfNull @Nullable Effect effect,
             @JsonUnwrapped ChangeStatus status) {}
 
     /** How many users or roles an import has affected. */

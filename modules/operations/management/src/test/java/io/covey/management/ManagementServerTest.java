@@ -11,6 +11,7 @@ import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.Result.QueueStatistics;
 import io.covey.bucket.command.Result.SessionDescription;
+import io.covey.bucket.command.SessionFilter;
 import io.covey.bucket.command.SessionSelection;
 import io.covey.bucket.model.DropReason;
 import io.covey.connection.ConnectionSnapshot;
@@ -111,7 +112,7 @@ class ManagementServerTest {
         }
 
         @Override
-        public void end(SessionSelection selection, QueryCallback<Result.SessionSummary> to) {
+        public void find(SessionFilter filter, String after, int max, QueryCallback<Result.SessionSummary> to) {
             throw new AssertionError("not asked for");
         }
 

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.covey.api.ConfigurationApi;
 import io.covey.api.MessagesApi;
 import io.covey.api.RestApi;
+import io.covey.api.binding.ApiField;
 import io.covey.api.binding.Endpoint;
+import io.covey.api.binding.OneOf;
+import io.covey.api.binding.OnlyWith;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Responses;
 import io.vertx.core.Vertx;
@@ -23,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -97,6 +101,8 @@ class RequestTypesTest {
         Sample sample =
                 new Sample(endpoint, query, schema == null ? new JsonObject() : object("", resolved(schema), fields));
 
+        dropInapplicable(
+                ApiField.allOf(endpoint.bodyType() == null ? Void.class : endpoint.bodyType()), sample.body(), fields);
         JsonObject received = send(sample, 200);
         assertThat(received.getJsonObject("body")).isEqualTo(schema == null ? null : sample.body());
         query.forEach(each -> assertThat(received.getString("uri").replace("%3A", ":"))
@@ -107,6 +113,92 @@ class RequestTypesTest {
         for (Slot slot : fields) {
             check(sample, slot, true, received);
         }
+    }
+
+    private static void dropInapplicable(List<ApiField> declared, JsonObject values, List<Slot> slots) {
+        for (ApiField field : declared) {
+            if (!field.appliesIn(values)) {
+                values.remove(field.name());
+                slots.removeIf(slot -> slot.name().equals(field.name()));
+            }
+        }
+    }
+
+    /** Crosses every field of every route with every value of the field on which it depends, and with its absence. */
+    @ParameterizedTest
+    @MethodSource("endpoints")
+    void aFieldThatDoesNotApplyIsRejected(Endpoint<?, ?> endpoint) throws Exception {
+        JsonObject operation = document.getJsonObject("paths")
+                .getJsonObject(endpoint.path())
+                .getJsonObject(endpoint.method().toLowerCase(Locale.ROOT));
+        JsonObject query = new JsonObject();
+        for (Object each : operation.getJsonArray("parameters", new JsonArray())) {
+            JsonObject parameter = (JsonObject) each;
+            if (parameter.getString("in").equals("query")) {
+                fill(
+                        "",
+                        parameter.getJsonObject("schema"),
+                        value -> query.put(parameter.getString("name"), value),
+                        new ArrayList<>());
+            }
+        }
+        JsonObject schema = at(operation, "/requestBody/content/application~1json/schema");
+        JsonObject body = schema == null ? new JsonObject() : object("", resolved(schema), new ArrayList<>());
+        List<ApiField> fields = ApiField.allOf(endpoint.bodyType() == null ? Void.class : endpoint.bodyType());
+        JsonObject validBody = body.copy();
+        dropInapplicable(fields, validBody, new ArrayList<>());
+
+        cross(endpoint.parameters(), query, values -> new Sample(endpoint, values, validBody));
+        cross(fields, body, values -> new Sample(endpoint, query, values));
+        assertThat(send(new Sample(endpoint, query.copy().put("other", 1), validBody), 400)
+                        .getString("error"))
+                .contains("'other'");
+    }
+
+    private void cross(List<ApiField> fields, JsonObject all, Function<JsonObject, Sample> sample) throws Exception {
+        for (ApiField field : fields) {
+            OnlyWith condition = field.annotation(OnlyWith.class).orElse(null);
+            if (condition == null) {
+                continue;
+            }
+            ApiField other = fields.stream()
+                    .filter(each -> each.name().equals(condition.field()))
+                    .findFirst()
+                    .orElseThrow();
+            List<String> values = new ArrayList<>(
+                    List.of(other.annotation(OneOf.class).map(OneOf::value).orElse(new String[] {"text"})));
+            if (!other.isRequired()) {
+                values.add(null);
+            }
+            for (String value : values) {
+                JsonObject given = all.copy().put(other.name(), value);
+                if (value == null) {
+                    given.remove(other.name());
+                }
+                dropInapplicable(fields, given, new ArrayList<>());
+                boolean applies = value != null
+                        && (condition.values().length == 0
+                                || List.of(condition.values()).contains(value));
+                JsonObject response =
+                        send(sample.apply(given.put(field.name(), all.getValue(field.name()))), applies ? 200 : 400);
+                assertThat(response.getString("error", ""))
+                        .startsWith(applies ? "" : field.name() + " applies only with");
+            }
+        }
+    }
+
+    /** A new argument of an action must declare its actions, or the other actions would ignore it. */
+    @Test
+    void everyArgumentOfAnActionNamesItsActions() {
+        List<ApiField> arguments = endpoints()
+                .flatMap(endpoint -> Stream.ofNullable(endpoint.bodyType()))
+                .map(ApiField::allOf)
+                .filter(fields -> fields.stream().anyMatch(field -> field.name().equals("action")))
+                .flatMap(List::stream)
+                .filter(field -> !field.name().equals("action"))
+                .toList();
+
+        assertThat(arguments).isNotEmpty().allMatch(field -> field.has(OnlyWith.class));
     }
 
     private void check(Sample sample, Slot slot, boolean isInBody, JsonObject expected) throws Exception {

@@ -4,6 +4,7 @@ import io.covey.broker.operator.SessionCallback;
 import io.covey.broker.query.QueryCallback;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.command.SessionFilter;
 import io.covey.bucket.command.SessionSelection;
 import io.covey.control.EventLoop;
 import io.covey.management.access.ManagementAccess;
@@ -74,8 +75,7 @@ public final class TestPort {
         }
 
         @Override
-        public void end(SessionSelection selection, QueryCallback<Result.SessionSummary> answer) {
-            changes.add("end");
+        public void find(SessionFilter filter, String after, int max, QueryCallback<Result.SessionSummary> answer) {
             answer.unavailable("not asked for");
         }
 

@@ -92,7 +92,10 @@ public enum CommandType {
     APPEND_MOVED(123),
     FINISH_MOVE(124),
     BIND_SESSION(125),
-    DELETE_TENANT(118);
+    DELETE_TENANT(118),
+    PURGE_OLDEST(140),
+    READ_QUEUE_AFTER(141),
+    READ_DELAYED(142);
 
     /** The tag of an {@link #OPEN_SESSION} command that also carries queue limits. */
     public static final int OPEN_WITH_QUEUE_LIMITS_TAG = 22;
@@ -277,6 +280,9 @@ public enum CommandType {
             case APPEND_MOVED -> MaintenanceCommand.AppendMoved.read(in);
             case FINISH_MOVE -> MaintenanceCommand.FinishMove.read(in);
             case BIND_SESSION -> MaintenanceCommand.BindSession.read(in);
+            case PURGE_OLDEST -> MaintenanceCommand.PurgeOldest.read(in);
+            case READ_QUEUE_AFTER -> MaintenanceCommand.ReadQueueAfter.read(in);
+            case READ_DELAYED -> MaintenanceCommand.ReadDelayed.read(in);
             case DELETE_TENANT -> MaintenanceCommand.DeleteTenant.read(in);
         };
     }

@@ -441,6 +441,82 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         }
     }
 
+    /**
+     * Removes up to {@code max} of the oldest messages that {@link PurgeQueue} would remove, and stops at the first one
+     * that was published after {@code untilMillis}. It removes only what is in memory, so the sender repeats it until
+     * the count is 0. Returns {@link Result.MessagesDropped} or {@link Result.QueueOnDisk}.
+     */
+    record PurgeOldest(String clientId, long max, long untilMillis) implements MaintenanceCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.PURGE_OLDEST;
+        }
+
+        @Override
+        public int formatMin() {
+            return FormatVersion.BOUNDED_PURGES;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(clientId).varLong(max).i64(untilMillis);
+        }
+
+        static PurgeOldest read(ByteReader in) {
+            return new PurgeOldest(in.string(), in.varLong(), in.i64());
+        }
+    }
+
+    /**
+     * Like {@link ReadQueue}, for the messages after a sequence number, up to the first one that is on disk. The result
+     * counts only the messages after that number. Requires {@link FormatVersion#BOUNDED_PURGES}.
+     */
+    record ReadQueueAfter(String clientId, long sequence, int max) implements MaintenanceCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.READ_QUEUE_AFTER;
+        }
+
+        @Override
+        public boolean isQuery() {
+            return true;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(clientId).i64(sequence).varInt(max);
+        }
+
+        static ReadQueueAfter read(ByteReader in) {
+            return new ReadQueueAfter(in.string(), in.i64(), in.varInt());
+        }
+    }
+
+    /**
+     * Reads a delayed message. Returns {@link Result.QueueContents} with at most one entry. Requires
+     * {@link FormatVersion#BOUNDED_PURGES}.
+     */
+    record ReadDelayed(DelayedKey key) implements MaintenanceCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.READ_DELAYED;
+        }
+
+        @Override
+        public boolean isQuery() {
+            return true;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            key.write(out);
+        }
+
+        static ReadDelayed read(ByteReader in) {
+            return new ReadDelayed(DelayedKey.read(in));
+        }
+    }
+
     /** Has the head of a session's queue loaded from disk, and keeps it in memory for some seconds. */
     record PinQueue(String clientId) implements MaintenanceCommand {
         @Override

@@ -14,6 +14,7 @@ import io.covey.bucket.model.DelayedMessage;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.MemoryShare;
 import io.covey.bucket.model.Partitions;
+import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.bucket.outbox.Outbox;
@@ -21,6 +22,7 @@ import io.covey.bucket.queue.FragmentSection;
 import io.covey.bucket.tenant.FairShare;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
+import io.covey.protocol.Delivery;
 import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
 import io.covey.protocol.topic.Namespace;
@@ -113,6 +115,18 @@ public final class DelayedStore {
         memoryAccount.tenants().addFor(delayed.message().topic(), TenantLedger.Item.DELAYED_BYTES, -delayed.bytes());
         memoryAccount.add(-delayed.bytes());
         memoryAccount.releasePayload(delayed.message());
+    }
+
+    /** Returns one message as the only entry of a queue. */
+    public Result read(DelayedKey key) {
+        DelayedMessage delayed = messages.get(key);
+        if (delayed == null) {
+            return new Result.QueueContents(false, 0, 1, List.of());
+        }
+        Message message = delayed.message();
+        Delivery delivery = new Delivery(message, message.qos(), message.retain());
+        return new Result.QueueContents(
+                true, 1, 1, List.of(new QueueEntry(1, delivery, QueueEntry.State.HANDED, false)));
     }
 
     public Result cancel(DelayedKey key) {

@@ -54,6 +54,37 @@ public final class OperatorQueries {
                 : new Result.QueueContents(true, queue.messages(), queue.nextSequence(), entries);
     }
 
+    public Result read(MaintenanceCommand.ReadQueueAfter read) {
+        SessionState session = sessions.find(read.clientId());
+        DurableState durable = session == null ? null : session.durable();
+        if (durable == null) {
+            return new Result.QueueContents(session != null, 0, 1, List.of());
+        }
+        DeliveryQueue queue = durable.queue();
+        List<QueueEntry> entries = new ArrayList<>();
+        int following =
+                queue.scans().listAfter(read.sequence(), read.max(), MaintenanceCommand.ReadQueue.BYTES_MAX, entries);
+        return entries.isEmpty() && following > 0 && PinnedHead.isShort(queue.backlog())
+                ? new Result.QueueOnDisk()
+                : new Result.QueueContents(true, following, queue.nextSequence(), entries);
+    }
+
+    public Result remove(MaintenanceCommand.PurgeOldest purge) {
+        SessionState session = sessions.find(purge.clientId());
+        DurableState durable = session == null ? null : session.durable();
+        if (session == null || durable == null) {
+            return new Result.MessagesDropped(0);
+        }
+        DeliveryQueue queue = durable.queue();
+        int removed = queue.scans().removeOldest(purge.max(), purge.untilMillis(), DropReport.Cause.DELETED.reason());
+        if (removed < 0) {
+            return new Result.QueueOnDisk();
+        }
+        queue.drops().reportPurged(removed);
+        sessions.reschedule(session);
+        return new Result.MessagesDropped(removed);
+    }
+
     /** Returns whether the head has a message for each fingerprint. */
     private static boolean isInHead(Map<Long, Integer> wanted, Backlog backlog) {
         Map<Long, Integer> left = new HashMap<>(wanted);

@@ -3,7 +3,10 @@ package io.covey.bucket.queue;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,6 +40,89 @@ public final class QueueScans {
         for (int i = 0; i < merged && out.size() < max && bytesLeft[0] > 0; i++) {
             add.accept(Objects.requireNonNull(queue.backlog().head().at(i)), queue.nextSequence() + i);
         }
+    }
+
+    /**
+     * Like {@link #list}, for the entries after a sequence number. It also lists broadcasts that are in memory.
+     *
+     * @return the number of all entries after that number, including those on disk
+     */
+    public int listAfter(long after, int max, long bytesMax, List<QueueEntry> out) {
+        long[] bytesLeft = {bytesMax};
+        int[] following = {0};
+        ObjLongConsumer<QueuedMessage> add = (entry, sequence) -> {
+            if (sequence > after && out.size() < max && bytesLeft[0] > 0) {
+                out.add(entry.entry(sequence, false));
+                bytesLeft[0] -= entry.queueBytes();
+            }
+        };
+        queue.dispatched().forEachMessage((entry, sequence) -> {
+            following[0] += sequence > after ? 1 : 0;
+            add.accept(entry, sequence);
+        });
+        long[] next = {queue.nextSequence()};
+        forEachReadable(entry -> add.accept(entry, next[0]++));
+        long waiting = queue.backlog().size();
+        long skipped = after < queue.nextSequence() ? 0 : Math.min(waiting - 1, after - queue.nextSequence()) + 1;
+        return following[0] + (int) (waiting - skipped);
+    }
+
+    /** Visits the waiting entries in the order of their delivery, up to the first that may be on disk. */
+    private void forEachReadable(Consumer<QueuedMessage> action) {
+        Backlog backlog = queue.backlog();
+        PendingBroadcasts pending = backlog.broadcasts();
+        ArrayDeque<QueuedMessage> broadcasts = new ArrayDeque<>();
+        if (pending != null) {
+            List<QueuedMessage> logged = new ArrayList<>();
+            pending.forEachInMemory(logged::add);
+            logged.sort(Comparator.comparingLong(QueuedMessage::order));
+            broadcasts.addAll(logged);
+        }
+        int own = backlog.head().size();
+        if (pending != null && (broadcasts.size() != pending.size() || backlog.spilled() != null)) {
+            broadcasts.clear();
+            own = backlog.mergedSize(own);
+        }
+        for (int i = 0; i < own; i++) {
+            QueuedMessage entry = Objects.requireNonNull(backlog.head().at(i));
+            while (!broadcasts.isEmpty() && broadcasts.element().order() <= entry.order()) {
+                action.accept(broadcasts.remove());
+            }
+            action.accept(entry);
+        }
+        broadcasts.forEach(action);
+    }
+
+    /**
+     * Removes up to {@code max} of the oldest waiting entries in the head, except Shared Subscription messages. Stops at
+     * the first one that was published after {@code untilMillis}.
+     *
+     * @return the number of removed entries, or -1 if the oldest one must first be loaded into the head
+     */
+    public int removeOldest(long max, long untilMillis, String reason) {
+        Backlog backlog = queue.backlog();
+        int merged = backlog.mergedSize(backlog.head().size());
+        BitSet positions = new BitSet();
+        int count = 0;
+        int at = 0;
+        for (; at < merged && count < max; at++) {
+            QueuedMessage entry = Objects.requireNonNull(backlog.head().at(at));
+            if (entry.share() == null) {
+                if (entry.held().message().publishedAtMillis() > untilMillis) {
+                    break;
+                }
+                positions.set(at);
+                count++;
+            }
+        }
+        if (count == 0 && max > 0 && at == merged && (backlog.spilled() != null || backlog.hasBroadcasts())) {
+            return -1;
+        }
+        backlog.removeFromHead(positions, entry -> {
+            queue.outcomes().record(entry, reason, false);
+            queue.discard(entry);
+        });
+        return count;
     }
 
     /**

@@ -101,6 +101,23 @@ class OperatorQuestionsTest {
     }
 
     @Test
+    void aBoundedPurgeStopsAtTheFirstLaterMessage() {
+        bucket.close("c", subscribed("c"));
+        bucket.publish("a", "1");
+        bucket.publish("a", "2");
+        long previewMillis = bucket.nowMillis;
+        bucket.advanceSeconds(1);
+        bucket.publish("a", "3");
+
+        assertThat(bucket.answer(new MaintenanceCommand.PurgeOldest("c", 9, previewMillis)))
+                .isEqualTo(new Result.MessagesDropped(2));
+        assertThat(bucket.answer(new MaintenanceCommand.PurgeOldest("c", 9, previewMillis)))
+                .isEqualTo(new Result.MessagesDropped(0));
+        Result.QueueContents left = bucket.run(new MaintenanceCommand.ReadQueue("c", false, 9));
+        assertThat(texts(left.first())).containsExactly("3");
+    }
+
+    @Test
     void onlyWaitingMessagesAreRemoved() {
         long epoch = bucket.open("c", false, NEVER_EXPIRES, 1, null).epoch();
         bucket.subscribe("c", epoch, "a", QoS.AT_LEAST_ONCE);

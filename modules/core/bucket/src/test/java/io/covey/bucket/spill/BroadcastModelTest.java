@@ -236,6 +236,10 @@ class BroadcastModelTest {
 
         private void readAndPurge(PlainQueue device) {
             bucket.spill = null;
+            if (random.nextInt(3) == 0) {
+                pageAndPurgeOldest(device);
+                return;
+            }
             List<Long> moved = List.of();
             if (random.nextInt(4) > 0) {
                 bucket.batch(new MaintenanceCommand.PinQueue(device.clientId));
@@ -252,6 +256,36 @@ class BroadcastModelTest {
             int count = moved.isEmpty() ? device.items.size() : moved.size();
             assertThat(bucket.answer(new MaintenanceCommand.PurgeQueue(device.clientId, moved)))
                     .isEqualTo(new Result.MessagesDropped(count));
+            device.items.subList(0, count).clear();
+        }
+
+        /** Without a load, the pages are a prefix of the queue. A bounded purge removes exactly the oldest messages. */
+        private void pageAndPurgeOldest(PlainQueue device) {
+            List<PlainQueue.Item> listed = new ArrayList<>();
+            long after = bucket.answer(new MaintenanceCommand.ReadQueueAfter(device.clientId, Long.MAX_VALUE, 1))
+                            instanceof Result.QueueContents end
+                    ? end.nextSequence() - 1
+                    : 0;
+            while (bucket.answer(new MaintenanceCommand.ReadQueueAfter(device.clientId, after, 2))
+                            instanceof Result.QueueContents page
+                    && !page.first().isEmpty()) {
+                assertThat(page.messages()).isEqualTo(device.items.size() - listed.size());
+                page.first().forEach(entry -> listed.add(PlainQueue.Item.of(entry)));
+                after = page.first().get(page.first().size() - 1).sequence();
+            }
+            assertThat(listed).isEqualTo(device.items.subList(0, listed.size()));
+
+            int count = Math.min(device.items.size(), random.nextInt(6));
+            for (int left = count; left > 0; ) {
+                if (bucket.answer(new MaintenanceCommand.PurgeOldest(device.clientId, left, Long.MAX_VALUE))
+                        instanceof Result.MessagesDropped dropped) {
+                    assertThat(dropped.messages()).isBetween(1, left);
+                    left -= dropped.messages();
+                } else {
+                    bucket.batch(new MaintenanceCommand.PinQueue(device.clientId));
+                    bucket.loadAll();
+                }
+            }
             device.items.subList(0, count).clear();
         }
 

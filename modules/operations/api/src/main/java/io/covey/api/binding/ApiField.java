@@ -3,6 +3,7 @@ package io.covey.api.binding;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.vertx.core.json.Json;
+import io.vertx.core.json.JsonObject;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -79,5 +80,24 @@ public record ApiField(String name, RecordComponent component, boolean isNullabl
             return null;
         }
         return component.getType() == String.class ? declared.value() : Json.decodeValue(declared.value());
+    }
+
+    /** Returns whether this field has an effect, given the values of the fields beside it. */
+    public boolean appliesIn(JsonObject siblings) {
+        OnlyWith condition = component.getAnnotation(OnlyWith.class);
+        if (condition == null) {
+            return true;
+        }
+        Object other = siblings.getValue(condition.field());
+        return other != null
+                && (condition.values().length == 0
+                        || List.of(condition.values()).contains(other.toString()));
+    }
+
+    /** Describes when this field has an effect, as in {@code action=move}. Empty if it always has. */
+    public Optional<String> condition() {
+        return annotation(OnlyWith.class)
+                .map(only ->
+                        only.field() + (only.values().length == 0 ? "" : "=" + String.join(" or ", only.values())));
     }
 }

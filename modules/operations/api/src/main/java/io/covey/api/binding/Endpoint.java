@@ -110,7 +110,7 @@ public record Endpoint<Q, R>(
                 : bodyField().map(ApiField::type).orElse(null);
     }
 
-    /** Returns the path and query of a request. Parameters that are null or have their default are left out. */
+    /** Returns the path and query of a request. Omits parameters that are null, do not apply or have their default. */
     public String uri(Q request) {
         JsonObject values = ApiJson.toJson(request);
         String filled = path;
@@ -122,7 +122,7 @@ public record Endpoint<Q, R>(
                 query.add(NAME_IN_QUERY + "=" + value);
             } else if (isInPath(parameter)) {
                 filled = filled.replace("{" + parameter.name() + "}", encode(value));
-            } else if (value != null && !value.equals(parameter.defaultValue())) {
+            } else if (value != null && !value.equals(parameter.defaultValue()) && parameter.appliesIn(values)) {
                 query.add(parameter.name() + "=" + encode(value));
             }
         }
@@ -135,11 +135,17 @@ public record Endpoint<Q, R>(
 
     /** Returns the body of a request, or null if the route takes none. */
     public @Nullable JsonObject body(Q request) {
-        if (bodyType() == null) {
+        Type type = bodyType();
+        if (type == null) {
             return null;
         }
         JsonObject values = ApiJson.toJson(request);
-        return bodyField().map(field -> values.getJsonObject(field.name())).orElse(values);
+        JsonObject body =
+                bodyField().map(field -> values.getJsonObject(field.name())).orElse(values);
+        ApiField.allOf(type).stream()
+                .filter(field -> !field.appliesIn(body))
+                .forEach(field -> body.remove(field.name()));
+        return body;
     }
 
     @Override

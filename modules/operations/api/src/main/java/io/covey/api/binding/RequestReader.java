@@ -39,6 +39,18 @@ public final class RequestReader<Q> {
                             ? absent(field, "the parameter " + field.name())
                             : value(given, field.type(), field, field.name()));
         }
+        for (ApiField field : endpoint.parameters()) {
+            if (!parameters.getOrDefault(field.name(), "").isEmpty()) {
+                requireApplicable(field, values, field.name());
+            }
+        }
+    }
+
+    private void requireApplicable(ApiField field, JsonObject siblings, String place) {
+        if (firstMissing == null && !field.appliesIn(siblings)) {
+            throw new InvalidRequestException(
+                    place + " applies only with " + field.condition().orElseThrow() + "; nothing was changed");
+        }
     }
 
     /** Returns whether the request asks for a dry run. */
@@ -128,6 +140,11 @@ public final class RequestReader<Q> {
             fields.put(
                     field.name(),
                     value == null ? absent(field, "the field " + place) : value(value, field.type(), field, place));
+        }
+        for (ApiField field : ApiField.allOf(type)) {
+            if (given.getValue(field.name()) != null) {
+                requireApplicable(field, fields, prefix + field.name());
+            }
         }
         return fields;
     }

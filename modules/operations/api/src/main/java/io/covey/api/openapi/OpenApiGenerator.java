@@ -118,7 +118,9 @@ public final class OpenApiGenerator {
     }
 
     private static void addEntityTags(ObjectNode operation, Endpoint<?, ?> endpoint) {
-        if (endpoint.documentation().responses().containsKey(PRECONDITION_FAILED)) {
+        boolean takesConfirm =
+                endpoint.parameters().stream().anyMatch(field -> field.name().equals("confirm"));
+        if (endpoint.documentation().responses().containsKey(PRECONDITION_FAILED) && !takesConfirm) {
             operation
                     .withArrayProperty("parameters")
                     .addObject()

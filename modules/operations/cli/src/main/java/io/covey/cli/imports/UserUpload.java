@@ -8,6 +8,7 @@ import io.covey.api.UsersApi.ImportTally;
 import io.covey.api.UsersApi.UserImport;
 import io.covey.api.UsersApi.UserImportRequest;
 import io.covey.api.UsersApi.UsersImported;
+import io.covey.api.confirm.Confirmation;
 import io.covey.cli.rest.ManagementClient;
 import io.covey.cli.terminal.Terminal;
 import io.covey.config.ConfigurationException;
@@ -45,14 +46,14 @@ public final class UserUpload {
     }
 
     /** Sends the file. Pruning needs all of it in one request. */
-    public UsersImported send(boolean dryRun, boolean prune) throws IOException, InterruptedException {
+    public UsersImported send(Confirmation confirmation, boolean prune) throws IOException, InterruptedException {
         if (prune || !UserFile.isSplittable(file.head()) || isOnePart()) {
-            return request(file.text(), dryRun, prune);
+            return request(file.text(), confirmation, prune);
         }
         LongStream.Builder names = LongStream.builder();
         UsersImported checked = sendParts(true, text -> UserFile.namesIn(text).forEach(name -> names.add(hash(name))));
         requireDistinct(names.build().toArray());
-        return dryRun ? checked : sendParts(false, text -> {});
+        return confirmation.dryRun() ? checked : sendParts(false, text -> {});
     }
 
     private FileParts parts() throws IOException {
@@ -65,10 +66,10 @@ public final class UserUpload {
         }
     }
 
-    private UsersImported request(String text, boolean dryRun, boolean prune) throws InterruptedException {
+    private UsersImported request(String text, Confirmation confirmation, boolean prune) throws InterruptedException {
         for (int attempt = 1; ; attempt++) {
             try {
-                return client.send(UsersApi.IMPORT, new UserImportRequest(dryRun, prune, body.apply(text)))
+                return client.send(UsersApi.IMPORT, new UserImportRequest(confirmation, prune, body.apply(text)))
                         .value();
             } catch (ConfigurationException failed) {
                 if (attempt == ATTEMPTS_MAX
@@ -82,13 +83,14 @@ public final class UserUpload {
     private UsersImported sendParts(boolean dryRun, Consumer<String> accepted)
             throws IOException, InterruptedException {
         ImportTally none = new ImportTally(0, 0, 0, 0);
-        UsersImported total = new UsersImported(0, none, none, List.of(), dryRun, ChangeStatus.ofDryRun(List.of()));
+        UsersImported total =
+                new UsersImported(0, none, none, List.of(), dryRun, null, ChangeStatus.ofDryRun(List.of()));
         try (FileParts parts = parts();
                 ProgressBar progress = new ProgressBar(dryRun ? "checking" : "importing", file.lines())) {
             while (parts.hasNext()) {
                 FileParts.Part part = parts.next();
                 try {
-                    total = sum(total, request(part.text(), dryRun, false), part);
+                    total = sum(total, request(part.text(), new Confirmation(dryRun, null), false), part);
                 } catch (ConfigurationException failed) {
                     String cause = part.renumber(String.valueOf(failed.getMessage()));
                     throw new ConfigurationException(
@@ -152,6 +154,7 @@ public final class UserUpload {
                         .limit(LISTED_MAX)
                         .toList(),
                 total.dryRun(),
+                null,
                 new ChangeStatus(status.stored(), status.missing(), status.failed(), List.copyOf(warnings)));
     }
 }

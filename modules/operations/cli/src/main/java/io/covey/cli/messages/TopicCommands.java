@@ -20,14 +20,18 @@ import io.covey.api.SubscriptionsApi.ReceiverList;
 import io.covey.api.SubscriptionsApi.ReceiverQuery;
 import io.covey.api.SubscriptionsApi.Subscriber;
 import io.covey.api.binding.ApiJson;
+import io.covey.api.confirm.Effect;
 import io.covey.cli.operator.ListCommand;
 import io.covey.cli.operator.OperatorCommand;
 import io.covey.cli.rest.ApiResponse;
+import io.covey.cli.rest.ConfirmOptions;
+import io.covey.cli.rest.ConfirmOptions.Outcome;
 import io.covey.cli.terminal.Table;
 import io.covey.config.ConfigurationException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -81,8 +85,12 @@ public final class TopicCommands {
                 "Example: covey retained 'sensors/#' --delete --dry-run"
             })
     public static final class RetainedCommand extends ListCommand {
-        @Parameters(arity = "0..1", paramLabel = "FILTER", description = "the topic filter (default: ${DEFAULT-VALUE})")
-        String filter = "#";
+        @Parameters(
+                arity = "0..1",
+                paramLabel = "FILTER",
+                description = "the topic filter; required with --delete (default: #)")
+        @Nullable
+        String given;
 
         @Option(names = "--contains", paramLabel = "TEXT", description = "only topics that contain this text")
         @Nullable
@@ -94,8 +102,8 @@ public final class TopicCommands {
         @Option(names = "--delete", description = "delete the selected messages")
         boolean delete;
 
-        @Option(names = "--dry-run", description = "with --delete, only show what would be deleted")
-        boolean dryRun;
+        @Mixin
+        ConfirmOptions confirm = new ConfirmOptions();
 
         @Override
         public Integer call() throws InterruptedException {
@@ -104,8 +112,13 @@ public final class TopicCommands {
                         "--older-days: '" + olderDays + "' is not allowed; expected 0 or more");
             }
             long olderSeconds = TimeUnit.DAYS.toSeconds(olderDays);
+            confirm.requireAction(delete, "--delete");
+            if (delete && given == null) {
+                throw new ConfigurationException("--delete requires a topic filter; '#' selects all retained messages");
+            }
+            String filter = given == null ? "#" : given;
             if (delete) {
-                return delete(new RetainedDeletion(filter, contains, olderSeconds, dryRun));
+                return delete(filter, olderSeconds);
             }
             RetainedQuery query = new RetainedQuery(
                     filter, contains, olderSeconds, "topic", limit, after, MessagesApi.LISTED_PAYLOAD_BYTES);
@@ -118,41 +131,48 @@ public final class TopicCommands {
                             .column("QOS", MessageView::qos)
                             .column("BYTES", MessageView::bytes)
                             .column("PAYLOAD", MessageView::payload));
+            reportTruncated(
+                    json()
+                            ? 0
+                            : response.value().messages().stream()
+                                    .filter(MessageView::truncated)
+                                    .count());
             printCursor(response.value().next());
             return reportMissing(response.value().missing());
         }
 
-        private int delete(RetainedDeletion request) throws InterruptedException {
+        private int delete(String filter, long olderSeconds) throws InterruptedException {
             if (after != null) {
                 throw new ConfigurationException("--delete and --after cannot be combined");
             }
             if (hasOption("--limit")) {
                 throw new ConfigurationException("--delete and --limit cannot be combined; preview with --dry-run");
             }
-            long selected = 0;
-            long deleted = 0;
-            ApiResponse<RetainedDeleted> response;
-            do { // each request deletes a limited number of messages
-                response = client().send(RetainedApi.DELETE, request);
-                selected += response.value().selected();
-                deleted += response.value().deleted();
-            } while (!dryRun && response.value().more() && response.value().deleted() > 0);
+            Outcome<RetainedDeleted> outcome = confirm.withoutQueues()
+                    .sendInSlices(
+                            client(),
+                            RetainedApi.DELETE,
+                            (step, withNew) -> new RetainedDeletion(filter, contains, olderSeconds, step));
+            long selected = outcome.slices().stream()
+                    .mapToLong(slice -> slice.value().selected())
+                    .sum();
+            long count = outcome.count(Effect.RETAINED);
             if (json()) {
-                response.json().put("selected", selected).put("deleted", deleted);
-                System.out.println(response.text());
+                System.out.println(outcome.json("selected", "deleted"));
             } else {
-                response.value().topics().forEach(topic -> System.out.println(printable(topic)));
-                System.out.println(
-                        dryRun
-                                ? selected + (response.value().more() ? " or more" : "") + " would be deleted"
-                                : deleted + " deleted");
+                List<String> topics = outcome.slices().get(0).value().topics();
+                topics.forEach(topic -> System.out.println(printable(topic)));
+                if (selected > topics.size()) {
+                    System.out.println("... and " + (selected - topics.size()) + " more, which are not listed");
+                }
+                System.out.println(count + (outcome.dryRun() ? " would be deleted" : " deleted"));
             }
-            if (!dryRun && response.value().deleted() < response.value().selected()) {
+            int status = reportMissing(outcome, RetainedDeleted::missing);
+            if (count < selected) {
                 System.err.println("covey: the broker rejected some deletions; retry the command");
-                reportMissing(response.value().missing());
                 return INCOMPLETE;
             }
-            return reportMissing(response.value().missing());
+            return outcome.dryRun() ? outcome.printToken(json()) : status;
         }
     }
 

@@ -54,9 +54,12 @@ public final class BanCommand extends AdminCommand {
     @Option(names = "--lift", description = "lift the ban")
     boolean lift;
 
+    @Option(names = "--replace", description = "replace an existing ban even if that shortens it")
+    boolean replace;
+
     @Override
     public Integer call() throws InterruptedException {
-        boolean describesBan = duration != null || !reason.isEmpty();
+        boolean describesBan = duration != null || !reason.isEmpty() || replace;
         if (type == null && !lift && !describesBan) {
             ApiResponse<BanList> bans = client().send(BansApi.LIST);
             print(
@@ -82,7 +85,8 @@ public final class BanCommand extends AdminCommand {
         if (duration != null && seconds == 0) {
             throw new ConfigurationException("--for: '" + duration + "' is not allowed; expected at least 1s");
         }
-        ApiResponse<BanAdded> response = client().send(BansApi.ADD, new BanRequest(kind, banned, reason, seconds));
+        ApiResponse<BanAdded> response =
+                client().send(BansApi.ADD, new BanRequest(kind, banned, reason, seconds, replace));
         Ban ban = response.value().ban();
         return report(
                 response,

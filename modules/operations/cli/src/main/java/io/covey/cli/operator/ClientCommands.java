@@ -25,11 +25,13 @@ import io.covey.api.DiagnosisApi.Step;
 import io.covey.api.MessagesApi;
 import io.covey.api.SessionsApi.QueueStatus;
 import io.covey.api.SessionsApi.SubscriptionView;
+import io.covey.api.confirm.Effect;
 import io.covey.bucket.model.SessionKind;
 import io.covey.cli.rest.ApiResponse;
+import io.covey.cli.rest.ConfirmOptions;
+import io.covey.cli.rest.ConfirmOptions.Outcome;
 import io.covey.cli.terminal.Table;
 import io.covey.config.ConfigurationException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -38,14 +40,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The commands that inspect and manage the clients of a running cluster. */
 public final class ClientCommands {
-    /** A move takes time in proportion to the queue, which only the disk limits. */
-    private static final Duration MOVE_TIMEOUT = Duration.ofDays(1);
-
     private ClientCommands() {}
 
     /** Implements {@code covey clients}. */
@@ -176,14 +176,22 @@ public final class ClientCommands {
                 throw new ConfigurationException(
                         "--subscribe, --unsubscribe, --owner and --no-owner cannot be combined");
             }
-            if (owner != null || noOwner) {
-                return act(this, clientId, owner == null ? ActionRequest.of("unbind") : ActionRequest.bind(owner));
+            if (subscribe == null && hasOption("--qos")) {
+                throw new ConfigurationException("--qos requires --subscribe");
             }
+            if (owner != null || noOwner) {
+                return act(
+                        this,
+                        clientId,
+                        owner == null ? ActionRequest.of("unbind") : ActionRequest.bind(owner),
+                        new ConfirmOptions());
+            }
+
             if (subscribe != null) {
-                return act(this, clientId, ActionRequest.onFilter("subscribe", subscribe, qos));
+                return act(this, clientId, ActionRequest.onFilter("subscribe", subscribe, qos), new ConfirmOptions());
             }
             if (unsubscribe != null) {
-                return act(this, clientId, ActionRequest.onFilter("unsubscribe", unsubscribe, 0));
+                return act(this, clientId, ActionRequest.onFilter("unsubscribe", unsubscribe, 0), new ConfirmOptions());
             }
             ApiResponse<Client> response = client().send(ClientsApi.SHOW, new ClientPath(clientId));
             if (json()) {
@@ -330,24 +338,31 @@ public final class ClientCommands {
         @Nullable
         String move;
 
-        @Override
-        protected Duration timeout() {
-            return move == null ? super.timeout() : MOVE_TIMEOUT;
-        }
+        @Option(names = "--after", paramLabel = "SEQUENCE", description = "list the messages after this one")
+        @Nullable
+        Long after;
+
+        @Mixin
+        ConfirmOptions confirm = new ConfirmOptions();
 
         @Override
         public Integer call() throws InterruptedException {
             if (purge && move != null) {
                 throw new ConfigurationException("--purge and --move cannot be combined");
             }
+            confirm.requireAction(purge || move != null, "--purge or --move");
+            if ((purge || move != null) && (after != null || hasOption("--limit"))) {
+                throw new ConfigurationException(
+                        "--limit and --after are only for listing; --purge and --move take all messages");
+            }
             if (purge) {
-                return act(this, clientId, ActionRequest.of("purge"));
+                return act(this, clientId, ActionRequest.of("purge"), confirm);
             }
             if (move != null) {
-                return act(this, clientId, ActionRequest.move(move));
+                return act(this, clientId, ActionRequest.move(move), confirm);
             }
-            ApiResponse<QueuePage> response =
-                    client().send(ClientsApi.QUEUE, new QueueQuery(clientId, limit, MessagesApi.LISTED_PAYLOAD_BYTES));
+            ApiResponse<QueuePage> response = client().send(
+                            ClientsApi.QUEUE, new QueueQuery(clientId, limit, MessagesApi.LISTED_PAYLOAD_BYTES, after));
             print(
                     response,
                     new Table<>(response.value().messages())
@@ -360,6 +375,16 @@ public final class ClientCommands {
             if (!json()) {
                 System.out.println(response.value().messages().size() + " of "
                         + response.value().total() + " messages");
+                reportTruncated(response.value().messages().stream()
+                        .filter(row -> row.message().truncated())
+                        .count());
+                if (response.value().next() != null) {
+                    System.err.println("covey: more messages follow; continue with --after "
+                            + response.value().next());
+                } else if (response.value().unlisted() > 0) {
+                    System.err.println("covey: " + response.value().unlisted()
+                            + " more messages are on disk, and cannot be listed");
+                }
             }
             return 0;
         }
@@ -376,14 +401,23 @@ public final class ClientCommands {
                 description = "also delete the session, including its subscriptions and queue")
         boolean deleteSession;
 
+        @Mixin
+        ConfirmOptions confirm = new ConfirmOptions();
+
         @Override
         public Integer call() throws InterruptedException {
-            return act(this, clientId, ActionRequest.of(deleteSession ? "end" : "disconnect"));
+            return act(this, clientId, ActionRequest.of(deleteSession ? "end" : "disconnect"), confirm);
         }
     }
 
-    private static int act(OperatorCommand command, String clientId, ActionRequest action) throws InterruptedException {
-        ApiResponse<ActionResult> response = command.client().send(ClientsApi.ACT, new SingleAction(clientId, action));
+    private static int act(OperatorCommand command, String clientId, ActionRequest action, ConfirmOptions confirm)
+            throws InterruptedException {
+        Outcome<ActionResult> outcome = confirm.send(
+                command.client(), ClientsApi.ACT, (step, withNew) -> new SingleAction(clientId, step, withNew, action));
+        if (outcome.dryRun()) {
+            return outcome.printPreview(command.json());
+        }
+        ApiResponse<ActionResult> response = outcome.last();
         if (command.json()) {
             System.out.println(response.text());
         }
@@ -392,7 +426,10 @@ public final class ClientCommands {
         }
         int status = OperatorCommand.reportMissing(response.value().missing());
         if (!command.json() && response.value().done() > 0) {
-            System.out.println(printable(confirmation(clientId, action)));
+            System.out.println(printable(confirmation(clientId, action))
+                    + (outcome.counts().containsKey(Effect.MESSAGES)
+                            ? " (" + Effect.describe(Effect.MESSAGES, outcome.count(Effect.MESSAGES)) + ")"
+                            : ""));
         }
         return response.value().failed().isEmpty() ? status : OperatorCommand.INCOMPLETE;
     }

@@ -10,13 +10,19 @@ import io.covey.api.DeadLettersApi.ReplayRequest;
 import io.covey.api.DeadLettersApi.Replayed;
 import io.covey.api.MessagesApi;
 import io.covey.api.binding.ApiJson;
+import io.covey.api.confirm.Confirmation;
+import io.covey.api.confirm.Effect;
 import io.covey.cli.rest.ApiResponse;
+import io.covey.cli.rest.ConfirmOptions;
+import io.covey.cli.rest.ConfirmOptions.Outcome;
 import io.covey.cli.rest.ManagementClient;
 import io.covey.cli.terminal.Table;
 import io.covey.config.ConfigurationException;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options with which {@code covey sinks} and {@code covey bridges} handle dead letters. */
@@ -52,8 +58,17 @@ final class DeadLetterOptions {
     @Nullable
     Long limit;
 
-    /** Returns how many actions were given. Rejects a limit that none of them would use. */
+    @Mixin
+    ConfirmOptions confirm = new ConfirmOptions();
+
+    /** Returns how many actions were given. Rejects options that none of them would use. */
     long countActions() {
+        return countActions(false);
+    }
+
+    /** @param deletesGroup whether the command has another action that uses {@link #confirm} */
+    long countActions(boolean deletesGroup) {
+        confirm.requireAction(deletesGroup || purge || purgedTenant != null, "an action that deletes, such as --purge");
         if (limit != null && !list && !replay) {
             throw new ConfigurationException("--limit applies only to --dead-letters and --replay");
         }
@@ -69,49 +84,61 @@ final class DeadLetterOptions {
             System.out.println(command.json() ? ApiJson.format(total) : summary(total));
             return total.failed() > 0 ? FAILED_AGAIN : 0;
         }
-        if (purgedTenant != null) {
-            return purgeInSlices(command, endpoints, name, purgedTenant);
+        if (purge || purgedTenant != null) {
+            return purge(command, endpoints, name, purgedTenant);
         }
-        if (purge) {
-            ApiResponse<Purged> response = command.client().send(endpoints.purge(), new PurgeRequest(name, null, null));
-            command.print(response, response.value().purged() + " dead letters purged");
-        } else {
-            int max = limit == null ? LISTED : (int) Math.max(Integer.MIN_VALUE, Math.min(Integer.MAX_VALUE, limit));
-            ApiResponse<DeadLetterList> response = command.client()
-                    .send(endpoints.list(), new DeadLetterQuery(name, max, MessagesApi.LISTED_PAYLOAD_BYTES));
-            command.print(
-                    response,
-                    new Table<>(response.value().deadLetters())
-                            .column("FAILED AT", DeadLetterView::failedAt)
-                            .column("CLIENT ID", DeadLetterView::clientId)
-                            .column("TOPIC", DeadLetterView::topic)
-                            .column("KIND", DeadLetterView::kind)
-                            .column("PAYLOAD", DeadLetterOptions::payload)
-                            .column("REASON", DeadLetterView::reason));
-            reportTruncation(response.value());
-        }
+        int max = limit == null ? LISTED : (int) Math.max(Integer.MIN_VALUE, Math.min(Integer.MAX_VALUE, limit));
+        ApiResponse<DeadLetterList> response = command.client()
+                .send(endpoints.list(), new DeadLetterQuery(name, max, MessagesApi.LISTED_PAYLOAD_BYTES));
+        command.print(
+                response,
+                new Table<>(response.value().deadLetters())
+                        .column("FAILED AT", DeadLetterView::failedAt)
+                        .column("CLIENT ID", DeadLetterView::clientId)
+                        .column("TOPIC", DeadLetterView::topic)
+                        .column("KIND", DeadLetterView::kind)
+                        .column("PAYLOAD", DeadLetterOptions::payload)
+                        .column("REASON", DeadLetterView::reason));
+        reportTruncation(response.value());
+        OperatorCommand.reportTruncated(
+                command.json()
+                        ? 0
+                        : response.value().deadLetters().stream()
+                                .filter(letter -> Boolean.TRUE.equals(letter.truncated()))
+                                .count());
         return 0;
     }
 
-    /** Sends several requests, because each one runs for only a few seconds. Returns the exit status. */
-    private static int purgeInSlices(OperatorCommand command, DeadLetterEndpoints endpoints, String name, String tenant)
+    private int purge(OperatorCommand command, DeadLetterEndpoints endpoints, String name, @Nullable String tenant)
             throws InterruptedException {
-        if (tenant.isEmpty()) { // a request without a tenant deletes all
+        if ("".equals(tenant)) { // a request without a tenant deletes all
             throw new ConfigurationException("--purge-tenant needs the name of a tenant");
         }
-        long purged = 0;
-        Purged slice = new Purged(0, null, null);
-        do {
+        Outcome<Purged> outcome = confirm.withoutQueues()
+                .send(
+                        command.client(),
+                        endpoints.purge(),
+                        (step, withNew) -> new PurgeRequest(name, tenant, null, step));
+        if (outcome.dryRun()) {
+            return outcome.printPreview(command.json());
+        }
+        long purged = outcome.count(Effect.DEAD_LETTERS);
+        Purged slice = outcome.last().value();
+        while (Objects.requireNonNullElse(slice.remaining(), 0L) > 0) { // an unconfirmed request runs for a few seconds
             slice = command.client()
-                    .send(endpoints.purge(), new PurgeRequest(name, tenant, slice.remaining()))
+                    .send(endpoints.purge(), new PurgeRequest(name, tenant, slice.remaining(), Confirmation.NONE))
                     .value();
             purged += slice.purged();
-        } while (Objects.requireNonNullElse(slice.remaining(), 0L) > 0);
+        }
         long left = Objects.requireNonNullElse(slice.left(), 0L);
         System.out.println(
                 command.json()
-                        ? ApiJson.format(new Purged(purged, 0L, left))
-                        : purged + " dead letters of " + tenant + " purged"
+                        ? ApiJson.format(new Purged(
+                                purged,
+                                slice.remaining(),
+                                slice.left(),
+                                new Effect(Map.of(Effect.DEAD_LETTERS, purged), null, null)))
+                        : purged + " dead letters" + (tenant == null ? "" : " of " + tenant) + " purged"
                                 + (left > 0 ? "; " + left + " arrived or moved meanwhile, so repeat the command" : ""));
         return left > 0 ? INCOMPLETE : 0;
     }

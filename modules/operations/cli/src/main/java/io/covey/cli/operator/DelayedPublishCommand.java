@@ -2,16 +2,25 @@ package io.covey.cli.operator;
 
 import io.covey.api.DelayedApi;
 import io.covey.api.DelayedApi.Cancellation;
+import io.covey.api.DelayedApi.DelayedCancellation;
+import io.covey.api.DelayedApi.DelayedContent;
 import io.covey.api.DelayedApi.DelayedEntry;
 import io.covey.api.DelayedApi.DelayedList;
-import io.covey.api.DelayedApi.DelayedPath;
+import io.covey.api.DelayedApi.DelayedRead;
 import io.covey.api.DelayedApi.DelayedSearch;
 import io.covey.api.DelayedApi.DelayedSelector;
+import io.covey.api.DelayedApi.SingleCancellation;
+import io.covey.api.MessagesApi.MessageView;
+import io.covey.api.confirm.Effect;
 import io.covey.cli.rest.ApiResponse;
+import io.covey.cli.rest.ConfirmOptions;
+import io.covey.cli.rest.ConfirmOptions.Outcome;
 import io.covey.cli.terminal.Table;
 import io.covey.config.ConfigurationException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -19,13 +28,19 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "delayed",
         description = {
-            "Lists or cancels delayed messages, the earliest due first.",
+            "Lists, shows or cancels delayed messages, the earliest due first.",
             "Example: covey delayed --filter 'lights/#' --cancel"
         })
 public final class DelayedPublishCommand extends AdminCommand {
     private static final int LISTED = 100;
 
-    @Parameters(arity = "0..1", paramLabel = "ID", description = "the one message to cancel")
+    /** The size of the largest MQTT packet. */
+    private static final int PAYLOAD_BYTES_MAX = 268_435_455;
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "ID",
+            description = "the one message to show with its payload, or to cancel")
     @Nullable
     String id;
 
@@ -46,22 +61,66 @@ public final class DelayedPublishCommand extends AdminCommand {
             description = "cancel the message with this ID, or all that --filter and --client select")
     boolean cancel;
 
+    @Option(
+            names = "--contains",
+            paramLabel = "TEXT",
+            description = "only messages whose topic or publisher contains this text")
+    @Nullable
+    String contains;
+
+    @Option(names = "--after", paramLabel = "ID", description = "list the messages after this one")
+    @Nullable
+    String after;
+
+    @Mixin
+    ConfirmOptions confirm = new ConfirmOptions();
+
     @Override
     public Integer call() throws InterruptedException {
-        DelayedSelector selected = new DelayedSelector(filter, clientId);
+        DelayedSelector selected = new DelayedSelector(filter, clientId, contains);
+        confirm.withoutQueues().requireAction(cancel, "--cancel");
         if (!cancel && id == null) {
-            return list(client().send(DelayedApi.LIST, new DelayedSearch(selected, limit == null ? LISTED : limit)));
+            return list(
+                    client().send(DelayedApi.LIST, new DelayedSearch(selected, limit == null ? LISTED : limit, after)));
         }
-        boolean selects = filter != null || clientId != null;
-        if (!cancel || limit != null || selects == (id != null)) {
+        boolean selects = filter != null || clientId != null || contains != null;
+        if (limit != null || after != null || selects == (id != null)) {
             throw new ConfigurationException(
-                    "expected ID --cancel, or --cancel with --filter or --client; --limit is only for listing");
+                    "expected ID, ID --cancel, or --cancel with --filter, --client or --contains; --limit and --after are only for listing");
         }
-        ApiResponse<Cancellation> response = id == null
-                ? client().send(DelayedApi.CANCEL_MATCHING, selected)
-                : client().send(DelayedApi.CANCEL, new DelayedPath(required(id, "an ID")));
-        print(response, "delayed messages cancelled: " + response.value().cancelled());
-        return reportMissing(response.value().missing());
+        if (!cancel) {
+            return show(client().send(DelayedApi.SHOW, new DelayedRead(required(id, "an ID"), PAYLOAD_BYTES_MAX)));
+        }
+        Outcome<Cancellation> outcome = selects
+                ? confirm.sendInSlices(
+                        client(),
+                        DelayedApi.CANCEL_MATCHING,
+                        (step, withNew) -> new DelayedCancellation(selected, step))
+                : confirm.send(
+                        client(),
+                        DelayedApi.CANCEL,
+                        (step, withNew) -> new SingleCancellation(required(id, "an ID"), step));
+        if (outcome.dryRun()) {
+            return outcome.printPreview(json());
+        }
+        System.out.println(
+                json() ? outcome.json("cancelled") : "delayed messages cancelled: " + outcome.count(Effect.DELAYED));
+        return reportMissing(outcome, Cancellation::missing);
+    }
+
+    private int show(ApiResponse<DelayedContent> response) {
+        MessageView message = response.value().message();
+        print(
+                response,
+                new Table<>(List.of(response.value()))
+                        .column("DUE AT", DelayedContent::dueAt)
+                        .column("QOS", row -> message.qos())
+                        .column("ENCODING", row -> message.encoding())
+                        .column("TOPIC", row -> message.topic()));
+        if (!json()) {
+            System.out.println(message.payload());
+        }
+        return 0;
     }
 
     private int list(ApiResponse<DelayedList> response) {
@@ -79,8 +138,10 @@ public final class DelayedPublishCommand extends AdminCommand {
         int listed = response.value().messages().size();
         long total = response.value().total();
         if (!json() && listed < total) {
-            System.err.println(
-                    "covey: listed " + listed + " of " + total + " messages; use --limit, --filter or --client");
+            System.err.println("covey: listed " + listed + " of " + total + " messages"
+                    + (response.value().next() == null
+                            ? ""
+                            : "; continue with --after " + response.value().next()));
         }
         return status;
     }

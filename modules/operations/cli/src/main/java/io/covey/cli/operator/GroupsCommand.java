@@ -13,6 +13,7 @@ import io.covey.api.GroupsApi.GroupDeletion;
 import io.covey.api.GroupsApi.GroupPath;
 import io.covey.api.binding.ApiJson;
 import io.covey.cli.rest.ApiResponse;
+import io.covey.cli.rest.ConfirmOptions.Outcome;
 import io.covey.cli.terminal.Table;
 import io.covey.config.ConfigurationException;
 import java.util.LinkedHashMap;
@@ -163,7 +164,7 @@ public final class GroupsCommand extends AdminCommand {
     public Integer call() throws InterruptedException {
         String action = second == null ? "" : String.valueOf(first);
         String name = second == null ? first : second;
-        long letterActions = deadLetters.countActions();
+        long letterActions = deadLetters.countActions(action.equals("delete"));
         if (!List.of("", "declare", "delete").contains(action)
                 || letterActions > (action.isEmpty() && name != null ? 1 : 0)
                 || (!settings.isEmpty() && !action.equals("declare"))
@@ -237,7 +238,12 @@ public final class GroupsCommand extends AdminCommand {
     }
 
     private int delete(String name) throws InterruptedException {
-        ApiResponse<GroupDeleted> response = client().send(GroupsApi.DELETE, new GroupDeletion(name, force));
+        Outcome<GroupDeleted> outcome = deadLetters.confirm.send(
+                client(), GroupsApi.DELETE, (step, withNew) -> new GroupDeletion(name, force || withNew, step));
+        if (outcome.dryRun()) {
+            return outcome.printPreview(json());
+        }
+        ApiResponse<GroupDeleted> response = outcome.last();
         GroupDeleted deleted = response.value();
         print(
                 response,

@@ -3,8 +3,10 @@ package io.covey.cli.operator;
 import static io.covey.cli.terminal.Terminal.printable;
 
 import io.covey.api.ChangeStatus;
+import io.covey.api.MessagesApi;
 import io.covey.api.Missing;
 import io.covey.cli.rest.ApiResponse;
+import io.covey.cli.rest.ConfirmOptions.Outcome;
 import io.covey.cli.rest.ManagementAddress;
 import io.covey.cli.rest.ManagementClient;
 import io.covey.cli.terminal.Table;
@@ -13,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -79,6 +82,21 @@ public abstract class OperatorCommand implements Callable<Integer> {
                     "covey: timed out waiting for " + String.join(", ", parts) + "; the result is incomplete");
         }
         return parts.isEmpty() ? 0 : INCOMPLETE;
+    }
+
+    /** Like {@link #reportMissing(Missing)}, for all slices of a command. */
+    protected static <R> int reportMissing(Outcome<R> outcome, Function<R, Missing> missing) {
+        return reportMissing(outcome.slices().stream()
+                .map(slice -> missing.apply(slice.value()))
+                .reduce(Missing.NONE, Missing::plus));
+    }
+
+    /** Says on standard error that a table has cut payloads. */
+    protected static void reportTruncated(long payloads) {
+        if (payloads > 0) {
+            System.err.println("covey: payloads cut at " + MessagesApi.LISTED_PAYLOAD_BYTES + " bytes: " + payloads
+                    + "; the REST API returns more with payloadBytes");
+        }
     }
 
     /** Names partitions by their numbers, or counts them if the node has not reported the numbers. */

@@ -63,9 +63,6 @@ final class SessionCreationOptions {
     @Nullable
     String tenant;
 
-    @Option(names = "--dry-run", description = "with --import: check the file, and create nothing")
-    boolean dryRun;
-
     @Option(
             names = "--encoding",
             description = "the encoding of an imported file, such as GBK (default: UTF-8 or UTF-16, else windows-1252)")
@@ -74,8 +71,8 @@ final class SessionCreationOptions {
 
     /** Returns whether sessions are to be created. Throws if the options do not fit together. */
     boolean isRequested(ManagementAddress node) {
-        if (file == null && (dryRun || encoding != null)) {
-            throw new ConfigurationException("--dry-run and --encoding require --import");
+        if (file == null && encoding != null) {
+            throw new ConfigurationException("--encoding requires --import");
         }
         boolean requested = create || file != null;
         if (!requested
@@ -84,9 +81,11 @@ final class SessionCreationOptions {
             throw new ConfigurationException(
                     "--subscribe, --qos, --expiry, --user and --tenant require --create or --import");
         }
-        if (requested && Stream.of("--delete", "--offline", "--order", "--max").anyMatch(node::hasOption)) {
+        if (requested
+                && Stream.of("--delete", "--offline", "--order", "--max", "--confirm", "--with-new-messages")
+                        .anyMatch(node::hasOption)) {
             throw new ConfigurationException(
-                    "--create and --import cannot be combined with --delete, --offline, --order or --max");
+                    "--create and --import cannot be combined with --delete, --offline, --order, --max or --confirm");
         }
         return requested;
     }
@@ -128,7 +127,8 @@ final class SessionCreationOptions {
         try {
             ImportFile sessions = ImportFile.open(path, encoding);
             SessionTemplate defaults = template();
-            result = new SessionUpload(node.client(AdminCommand.IMPORT_TIMEOUT), defaults, dryRun).send(sessions);
+            result = new SessionUpload(node.client(AdminCommand.IMPORT_TIMEOUT), defaults, node.hasOption("--dry-run"))
+                    .send(sessions);
         } catch (IOException unreadable) {
             throw new ConfigurationException("cannot read " + path + ": " + TextFile.reason(unreadable));
         }

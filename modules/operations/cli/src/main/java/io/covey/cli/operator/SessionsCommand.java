@@ -7,7 +7,10 @@ import io.covey.api.SessionsApi.BulkDeletion;
 import io.covey.api.SessionsApi.SessionEntry;
 import io.covey.api.SessionsApi.SessionList;
 import io.covey.api.SessionsApi.SessionQuery;
+import io.covey.api.confirm.Effect;
 import io.covey.cli.rest.ApiResponse;
+import io.covey.cli.rest.ConfirmOptions;
+import io.covey.cli.rest.ConfirmOptions.Outcome;
 import io.covey.cli.rest.ManagementAddress;
 import io.covey.cli.rest.ManagementClient;
 import io.covey.cli.terminal.TimeArgument;
@@ -17,6 +20,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -44,7 +48,7 @@ public final class SessionsCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..1",
             paramLabel = "CLIENT-ID",
-            description = "only these client ids; * matches any characters")
+            description = "only these client ids; * matches any characters, and \\* is an asterisk")
     @Nullable
     String clientIds;
 
@@ -81,8 +85,12 @@ public final class SessionsCommand implements Callable<Integer> {
     @CommandLine.Mixin
     ManagementAddress node = new ManagementAddress();
 
+    @Mixin
+    ConfirmOptions confirm = new ConfirmOptions();
+
     @Override
     public Integer call() throws InterruptedException {
+        confirm.requireAction(delete || node.hasOption("--import"), "--delete or --import");
         if (creation.isRequested(node)) {
             return creation.run(node, clientIds, json);
         }
@@ -93,28 +101,58 @@ public final class SessionsCommand implements Callable<Integer> {
         if (delete && node.hasOption("--max")) {
             throw new ConfigurationException("--delete and --max cannot be combined; it deletes all selected sessions");
         }
+        if (delete && node.hasOption("--order")) {
+            throw new ConfigurationException("--delete and --order cannot be combined");
+        }
         Long offlineSeconds = offline == null ? null : TimeArgument.seconds("--offline", offline);
         ManagementClient client = node.client(ManagementClient.TIMEOUT);
-        ApiResponse<SessionList> response = delete
-                ? client.send(SessionsApi.DELETE_MATCHING, new BulkDeletion(clientIds, offlineSeconds, false))
-                : client.send(
-                        SessionsApi.LIST,
-                        new SessionQuery(clientIds, offlineSeconds, order == Order.QUEUE ? "queue" : "absent", max));
-        long missing = response.value().partitionsMissing();
+        if (delete) {
+            return delete(client, offlineSeconds);
+        }
+        ApiResponse<SessionList> response = client.send(
+                SessionsApi.LIST,
+                new SessionQuery(clientIds, offlineSeconds, order == Order.QUEUE ? "queue" : "absent", max));
         if (json) {
             System.out.println(response.text());
-        } else if (delete) {
-            System.out.println(response.value().ended() + " sessions deleted");
         } else {
             print(response.value().sessions(), response.value().selected());
         }
-        if (missing > 0) {
-            System.err.println("covey: timed out waiting for "
-                    + OperatorCommand.describePartitions(
-                            missing, response.value().partitionIds())
-                    + "; the result is incomplete; retry the command");
+        return reportMissing(response.value());
+    }
+
+    private int delete(ManagementClient client, @Nullable Long offlineSeconds) throws InterruptedException {
+        Outcome<SessionList> outcome = confirm.sendInSlices(
+                client,
+                SessionsApi.DELETE_MATCHING,
+                (step, withNew) -> new BulkDeletion(clientIds, offlineSeconds, step, withNew));
+        SessionList last = outcome.last().value();
+        if (outcome.dryRun()) {
+            if (!json && confirm.isDryRun()) {
+                print(last.sessions(), last.selected());
+            }
+            return Math.max(reportMissing(last), outcome.printPreview(json));
         }
-        return missing > 0 ? INCOMPLETE : 0;
+        System.out.println(json ? outcome.json("ended") : outcome.count(Effect.SESSIONS) + " sessions deleted");
+        if (!json && outcome.count(Effect.MESSAGES) > 0) {
+            System.err.println(
+                    "covey: their queues had " + Effect.describe(Effect.MESSAGES, outcome.count(Effect.MESSAGES)));
+        }
+        return outcome.slices().stream()
+                .map(ApiResponse::value)
+                .filter(slice -> slice.partitionsMissing() > 0)
+                .findFirst()
+                .map(SessionsCommand::reportMissing)
+                .orElse(0);
+    }
+
+    private static int reportMissing(SessionList list) {
+        if (list.partitionsMissing() == 0) {
+            return 0;
+        }
+        System.err.println("covey: timed out waiting for "
+                + OperatorCommand.describePartitions(list.partitionsMissing(), list.partitionIds())
+                + "; the result is incomplete; retry the command");
+        return INCOMPLETE;
     }
 
     private static void print(List<SessionEntry> sessions, @Nullable Integer selected) {

@@ -11,6 +11,8 @@ import io.covey.api.TenantsApi.TenantPath;
 import io.covey.api.TenantsApi.TenantQuery;
 import io.covey.api.TenantsApi.TenantView;
 import io.covey.cli.rest.ApiResponse;
+import io.covey.cli.rest.ConfirmOptions;
+import io.covey.cli.rest.ConfirmOptions.Outcome;
 import io.covey.cli.terminal.Table;
 import io.covey.config.ConfigurationException;
 import java.util.List;
@@ -19,6 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -61,8 +64,12 @@ public final class TenantsCommand extends AdminCommand {
     @Option(names = "--limit", description = "maximum number of rows (default: ${DEFAULT-VALUE})")
     int limit = 100;
 
+    @Mixin
+    ConfirmOptions confirm = new ConfirmOptions();
+
     @Override
     public Integer call() throws InterruptedException {
+        confirm.requireAction(delete, "--delete");
         long actions = Stream.of(suspend, resume, delete, adopt != null)
                 .filter(given -> given)
                 .count();
@@ -86,7 +93,7 @@ public final class TenantsCommand extends AdminCommand {
             return report(response, response.value().status(), (suspend ? "suspended " : "resumed ") + name);
         }
         if (delete) {
-            return delete(new TenantsApi.DeletionRequest(name, purge));
+            return delete(name);
         }
         if (adopt != null) {
             return adopt(name, adopt);
@@ -146,11 +153,21 @@ public final class TenantsCommand extends AdminCommand {
         return usage.used() + (usage.limit() == 0 ? "" : "/" + usage.limit());
     }
 
-    private int delete(TenantsApi.DeletionRequest request) throws InterruptedException {
-        ApiResponse<TenantDeleted> response = client().send(TenantsApi.DELETE, request);
+    private int delete(String tenant) throws InterruptedException {
+        ConfirmOptions.Request<TenantsApi.DeletionRequest> request =
+                (step, withNew) -> new TenantsApi.DeletionRequest(tenant, purge, step, withNew);
+        Outcome<TenantDeleted> outcome = confirm.send(client(), TenantsApi.DELETE, request);
+        ApiResponse<TenantDeleted> response = outcome.last();
+        if (outcome.dryRun()) {
+            if (!response.value().queues().isEmpty()) {
+                System.err.println("covey: nothing can be deleted until the tenant's messages have left "
+                        + printable(String.join(", ", response.value().queues())));
+            }
+            return outcome.printPreview(json());
+        }
         for (int idle = 0; !response.value().complete() && idle < IDLE_ATTEMPTS_MAX; ) {
             Thread.sleep(RETRY_MILLIS);
-            response = client().send(TenantsApi.DELETE, request);
+            response = confirm.send(client(), TenantsApi.DELETE, request).last();
             idle = response.value().deleted() == 0 ? idle + 1 : 0;
         }
         TenantDeleted result = response.value();

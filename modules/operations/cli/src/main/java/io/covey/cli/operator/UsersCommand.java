@@ -15,6 +15,8 @@ import io.covey.api.UsersApi.UserSaved;
 import io.covey.api.UsersApi.UserUpdate;
 import io.covey.api.UsersApi.UsersImported;
 import io.covey.api.binding.ApiJson;
+import io.covey.api.confirm.Confirmation;
+import io.covey.api.confirm.Effect;
 import io.covey.auth.provider.AttributePairs;
 import io.covey.cli.files.PasswordCommand;
 import io.covey.cli.imports.ImportFile;
@@ -95,6 +97,13 @@ public final class UsersCommand extends AdminCommand {
     @Option(names = "--prune", description = "with import: delete the stored users and roles that the file lacks")
     boolean prune;
 
+    @Option(
+            names = "--confirm",
+            paramLabel = "TOKEN",
+            description = "with --prune: delete only what the dry run that printed this token has listed")
+    @Nullable
+    String confirm;
+
     @Option(names = "--password-stdin", description = "read the password from the first line of standard input")
     boolean fromStandardInput;
 
@@ -145,6 +154,9 @@ public final class UsersCommand extends AdminCommand {
         }
         if ((dryRun || prune) && action != Action.IMPORT) {
             throw new ConfigurationException("--dry-run and --prune require the action import");
+        }
+        if (confirm != null && !prune) {
+            throw new ConfigurationException("--confirm requires --prune");
         }
         return switch (action) {
             case LIST -> list();
@@ -222,7 +234,12 @@ public final class UsersCommand extends AdminCommand {
             ImportFile users = ImportFile.open(file, encoding);
             UsersImported result = new UserUpload(
                             client(), users, text -> new UserImport(text, hashAlgorithm, iterations))
-                    .send(dryRun, prune);
+                    .send(new Confirmation(dryRun, confirm), prune);
+            Effect pruned = result.effect();
+            if (!json() && pruned != null && pruned.confirm() != null) {
+                System.err.println(
+                        "covey: to delete no more than this, replace --dry-run with --confirm " + pruned.confirm());
+            }
             ApiResponse<UsersImported> response = new ApiResponse<>(result, ApiJson.toJson(result));
             if (!json()) {
                 response.value().changes().forEach(change -> System.out.println(printable(describe(change, dryRun))));

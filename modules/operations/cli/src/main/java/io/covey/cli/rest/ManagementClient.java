@@ -64,6 +64,19 @@ public final class ManagementClient {
         this.client = (trust == null ? builder : builder.sslContext(trust)).build();
     }
 
+    private ManagementClient(ManagementClient other, Duration timeout) {
+        this.address = other.address;
+        this.credentials = other.credentials;
+        this.client = other.client;
+        this.errors = other.errors;
+        this.timeout = timeout;
+    }
+
+    /** Returns a client with another response timeout, which shares this one's connections. */
+    ManagementClient withTimeout(Duration other) {
+        return new ManagementClient(this, other);
+    }
+
     public <R> ApiResponse<R> send(Endpoint<Void, R> endpoint) throws InterruptedException {
         return exchange(endpoint, endpoint.path(), null);
     }

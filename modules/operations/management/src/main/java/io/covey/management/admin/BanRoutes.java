@@ -65,7 +65,7 @@ public final class BanRoutes implements Routes {
 
     private void add(BanRequest request, Reply<BanAdded> reply) {
         Bans.Type type = type(request.type());
-        String reason = request.reason();
+
         long seconds = request.seconds();
         String by = AuditLog.who(reply.context());
         requests.change(
@@ -73,14 +73,20 @@ public final class BanRoutes implements Routes {
                 notes -> {
                     String value = Bans.canonical(type, request.value());
                     Bans.Ban before = bans.get(type, value);
+                    long millis = seconds == 0 ? Message.NEVER : TimeUnit.SECONDS.toMillis(seconds);
+                    if (before != null && !request.replace() && before.remainingMillis() > millis) {
+                        throw new ApiException(
+                                AdminRequests.CONFLICT,
+                                "the " + type.text() + " '" + value + "' has a longer ban (" + describe(before)
+                                        + "); shorten it with replace=true, or --replace");
+                    }
+                    String reason = before != null
+                                    && !request.replace()
+                                    && request.reason().isEmpty()
+                            ? before.reason()
+                            : request.reason();
                     bans.put(type, value, reason, by, seconds);
-                    Bans.Ban added = new Bans.Ban(
-                            type,
-                            value,
-                            reason,
-                            by,
-                            0,
-                            seconds == 0 ? Message.NEVER : TimeUnit.SECONDS.toMillis(seconds));
+                    Bans.Ban added = new Bans.Ban(type, value, reason, by, 0, millis);
                     notes.setWhat("bans the " + type.text() + " " + value);
                     notes.addValue("ban", describe(before), describe(added));
                     return view(added);

@@ -61,6 +61,24 @@ final class EntityTags {
                 .toList());
     }
 
+    /** Returns whether the request has {@code If-None-Match: *}, so that it may only create its subject. */
+    static boolean createsOnly(RoutingContext context) {
+        String header = context.request().getHeader(HttpHeaders.IF_NONE_MATCH);
+        if (header != null && !header.strip().equals("*")) {
+            throw new ApiException("If-None-Match must be *");
+        }
+        return header != null;
+    }
+
+    /** Fails with status 412 if the subject of a request that may only create it exists. */
+    static void requireAbsent(boolean exists, String subject) {
+        if (exists) {
+            throw new ApiException(
+                    PRECONDITION_FAILED,
+                    subject + " already exists, so nothing was saved; edit it, or choose another name");
+        }
+    }
+
     /** The versions that a request may change; none if it is unconditional. */
     record IfMatch(List<String> versions) {
         /** @param current the version of the subject, or null if it does not exist */

@@ -2,16 +2,23 @@ package io.covey.management.admin;
 
 import io.covey.admin.ApiTokens;
 import io.covey.admin.Users;
+import io.covey.api.confirm.Effect;
 import io.covey.auth.AuthenticatorChain;
 import io.covey.auth.Tenancy;
 import io.covey.config.TenantKeys;
+import io.covey.management.confirm.Counts;
 import io.covey.protocol.topic.Namespace;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.ext.web.RoutingContext;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Spliterator;
+import java.util.Spliterators;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 
 /** Finds and deletes the users and API tokens of a tenant. */
 public final class TenantAccounts {
@@ -39,6 +46,27 @@ public final class TenantAccounts {
                 context,
                 tenant,
                 found -> then.accept(remaining(tenant, found.stream().limit(USERS_MAX), 0)));
+    }
+
+    /** Counts what {@link #delete} removes in all. The future stays incomplete if that has failed the request. */
+    public Future<Void> count(RoutingContext context, Namespace tenant, Counts counts) {
+        Promise<Void> done = Promise.promise();
+        requests.await(
+                context,
+                requests.state
+                        .run(() -> tenant)
+                        .thenApplyAsync(own -> usersOf(own).count(), requests.lister),
+                found -> {
+                    counts.add(Effect.USERS, found);
+                    counts.add(
+                            Effect.TOKENS,
+                            tokensOf(tenant)
+                                    .filter(token ->
+                                            token.grant().topics().stream().allMatch(tenant::owns))
+                                    .count());
+                    done.complete();
+                });
+        return done.future();
     }
 
     /** Deletes some users, and the tokens that are for this tenant only. Continues unless that has failed the request. */
@@ -80,22 +108,23 @@ public final class TenantAccounts {
     }
 
     private List<Users.Entry> firstUsers(Namespace tenant) {
+        return usersOf(tenant).limit(2L * USERS_MAX).toList();
+    }
+
+    private Stream<Users.Entry> usersOf(Namespace tenant) {
         List<String> inFiles = scope.files()
                 .flatMap(file -> file.names().stream())
                 .filter(tenant::owns)
                 .toList();
         Iterator<Users.Stored> all = users.scan("", users.notStored(inFiles));
-        List<Users.Entry> found = new ArrayList<>();
-        while (all.hasNext() && found.size() < 2 * USERS_MAX) {
-            Users.Stored stored = all.next();
-            Users.Entry user = stored.describe(scope.fileOf(stored.name()));
-            String own = Namespace.isScoped(user.name())
-                    ? Namespace.tenantOf(user.name())
-                    : Tenancy.tenantIn(user.attributes(), attribute);
-            if (user.exists() && tenant.tenant().equals(own)) {
-                found.add(user);
-            }
-        }
-        return found;
+        return StreamSupport.stream(Spliterators.spliteratorUnknownSize(all, Spliterator.ORDERED), false)
+                .map(stored -> stored.describe(scope.fileOf(stored.name())))
+                .filter(user -> user.exists() && tenant.tenant().equals(tenantOf(user)));
+    }
+
+    private @Nullable String tenantOf(Users.Entry user) {
+        return Namespace.isScoped(user.name())
+                ? Namespace.tenantOf(user.name())
+                : Tenancy.tenantIn(user.attributes(), attribute);
     }
 }

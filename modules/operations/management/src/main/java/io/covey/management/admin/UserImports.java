@@ -11,10 +11,13 @@ import io.covey.api.UsersApi.ImportTally;
 import io.covey.api.UsersApi.UserImport;
 import io.covey.api.UsersApi.UserImportRequest;
 import io.covey.api.UsersApi.UsersImported;
+import io.covey.api.confirm.Effect;
 import io.covey.auth.Tenancy;
 import io.covey.auth.provider.AuthThreadPool;
 import io.covey.config.TenantKeys;
 import io.covey.management.audit.AuditNotes;
+import io.covey.management.confirm.Counts;
+import io.covey.management.confirm.Removal;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.Reply;
 import java.util.List;
@@ -26,6 +29,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Imports a file of users and roles, and reports what differs from the stored ones. */
 final class UserImports {
@@ -52,6 +56,18 @@ final class UserImports {
 
     void handle(UserImportRequest request, Reply<UsersImported> reply) {
         UserFile.Options options = options(request);
+        if (!request.prune() && request.confirmation().confirm() != null) {
+            throw new ApiException("confirm applies only with prune=true; nothing was changed");
+        }
+        // The file is no part of the selection, because the token is audited and would let its passwords be guessed.
+        Removal removal = new Removal(
+                reply,
+                request.confirmation(),
+                List.of("prune"),
+                "imports users",
+                System.currentTimeMillis(),
+                Effect.USERS,
+                Effect.ROLES);
         long deadline = System.nanoTime() + HASHING_NANOS_MAX;
         // The first task updates this node's cache, with whose hashes the passwords are compared.
         CompletableFuture<UserFile> parsed = requests.state
@@ -59,11 +75,18 @@ final class UserImports {
                 .thenApplyAsync(
                         text -> users.readImport(text, options, () -> System.nanoTime() - deadline > 0), importer);
         requests.await(reply.context(), parsed, file -> {
-            if (request.dryRun()) {
-                requests.read(reply, () -> preview(file));
+            if (removal.isDryRun()) {
+                requests.read(reply, () -> preview(file, request.prune() ? removal : null));
             } else {
                 requests.change(
-                        reply, notes -> store(file, notes), (plan, status) -> response(file, plan, false, status));
+                        reply,
+                        notes -> store(file, removal, notes),
+                        (plan, status) -> response(
+                                file,
+                                plan,
+                                false,
+                                request.prune() ? new Effect(deletions(plan).toMap(), null, null) : null,
+                                status));
             }
         });
     }
@@ -81,13 +104,32 @@ final class UserImports {
                 algorithm,
                 Objects.requireNonNullElse(file.iterations(), EMQX_ITERATIONS),
                 request.prune(),
-                request.dryRun());
+                request.confirmation().dryRun());
     }
 
-    private UsersImported preview(UserFile file) {
+    private UsersImported preview(UserFile file, @Nullable Removal pruning) {
         AuditNotes notes = new AuditNotes();
         UserImportPlan plan = plan(file, notes);
-        return response(file, plan, true, ChangeStatus.ofDryRun(notes.warnings()));
+        Effect effect = null;
+        if (pruning != null) {
+            countDeletions(plan, pruning.counts());
+            effect = pruning.finish();
+        }
+        return response(file, plan, true, effect, ChangeStatus.ofDryRun(notes.warnings()));
+    }
+
+    private static Counts deletions(UserImportPlan plan) {
+        Counts counts = new Counts(List.of(Effect.USERS, Effect.ROLES));
+        countDeletions(plan, counts);
+        return counts;
+    }
+
+    private static void countDeletions(UserImportPlan plan, Counts counts) {
+        plan.items().stream().filter(item -> item.outcome() == Outcome.DELETED).forEach(item -> {
+            String kind = item.isRole() ? Effect.ROLES : Effect.USERS;
+            counts.add(kind, 1);
+            counts.bind(kind + "/" + item.name());
+        });
     }
 
     private UserImportPlan plan(UserFile file, AuditNotes notes) {
@@ -102,8 +144,9 @@ final class UserImports {
         return plan;
     }
 
-    private UserImportPlan store(UserFile file, AuditNotes notes) {
+    private UserImportPlan store(UserFile file, Removal removal, AuditNotes notes) {
         UserImportPlan plan = plan(file, notes);
+        removal.requireCovered(deletions(plan));
         plan.apply();
         List<String> written = Stream.concat(plan.users(Outcome.CREATED).stream(), plan.users(Outcome.CHANGED).stream())
                 .toList();
@@ -129,13 +172,15 @@ final class UserImports {
         }
     }
 
-    private static UsersImported response(UserFile file, UserImportPlan plan, boolean isDryRun, ChangeStatus status) {
+    private static UsersImported response(
+            UserFile file, UserImportPlan plan, boolean isDryRun, @Nullable Effect effect, ChangeStatus status) {
         List<ImportChange> changes = differences(plan)
                 .limit(LISTED_MAX)
                 .map(item -> new ImportChange(
                         item.isRole() ? "role" : "user", item.name(), word(item.outcome()), item.fields()))
                 .toList();
-        return new UsersImported(file.names().size(), tally(plan, false), tally(plan, true), changes, isDryRun, status);
+        return new UsersImported(
+                file.names().size(), tally(plan, false), tally(plan, true), changes, isDryRun, effect, status);
     }
 
     private static Stream<Item> differences(UserImportPlan plan) {

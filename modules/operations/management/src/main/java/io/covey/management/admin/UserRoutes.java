@@ -294,9 +294,11 @@ public final class UserRoutes implements Routes {
     private void putRole(RoleUpdate request, Reply<ChangeStatus> reply) {
         String name = request.role();
         EntityTags.IfMatch condition = EntityTags.ifMatch(reply.context());
+        boolean createsOnly = EntityTags.createsOnly(reply.context());
         List<String> rules = request.fields().rules();
         requests.change(reply, notes -> {
             List<String> before = rulesOfRole(name, condition);
+            EntityTags.requireAbsent(createsOnly && before != null, "the role '" + name + "'");
             notes.warn(users.putRole(name, rules));
             notes.warn(scope.ofUserRules());
             notes.addList(RULES, before, rules);

@@ -9,7 +9,7 @@ import io.covey.api.ConfigurationApi.ChangedValue;
 import io.covey.api.MessagesApi;
 import io.covey.api.Missing;
 import io.covey.api.RestApi;
-import io.covey.api.binding.ApiField;
+import io.covey.api.binding.Alias;
 import io.covey.api.binding.ApiJson;
 import io.covey.api.binding.Endpoint;
 import io.covey.broker.spi.Redaction;
@@ -70,7 +70,9 @@ public final class AuditLog implements Routes {
                         Stream.of(Endpoint.NAME_IN_QUERY),
                         RestApi.endpoints().stream()
                                 .flatMap(endpoint -> endpoint.parameters().stream())
-                                .map(ApiField::name))
+                                .flatMap(field -> Stream.concat(
+                                        Stream.of(field.name()),
+                                        field.annotation(Alias.class).map(Alias::value).stream())))
                 .collect(Collectors.toSet());
     }
 

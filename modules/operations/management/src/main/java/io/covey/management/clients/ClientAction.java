@@ -37,7 +37,9 @@ record ClientAction(Kind kind, @Nullable SubscriptionChange change, String to) {
 
     /** Checks the arguments that the action needs. Throws {@link ApiException} if they are invalid. */
     static ClientAction of(ActionRequest body) {
-        Kind kind = Kind.valueOf(body.action().toUpperCase(Locale.ROOT));
+        Kind kind = body.action().equals("delete")
+                ? Kind.END
+                : Kind.valueOf(body.action().toUpperCase(Locale.ROOT));
         return switch (kind) {
             case SUBSCRIBE -> new ClientAction(kind, new SubscriptionChange(request(body), false), "");
             case UNSUBSCRIBE -> new ClientAction(kind, SubscriptionChange.remove(filter(body)), "");
@@ -85,6 +87,11 @@ record ClientAction(Kind kind, @Nullable SubscriptionChange change, String to) {
                 request.retainAsPublished(),
                 request.retainHandling(),
                 to);
+    }
+
+    /** Returns whether the action takes messages out of the clients' queues. */
+    boolean takesMessages() {
+        return kind == Kind.END || kind == Kind.PURGE || kind == Kind.MOVE;
     }
 
     /** Describes the action for the audit log. */

@@ -1,6 +1,8 @@
 package io.covey.management.clients;
 
 import io.covey.api.ClientsApi.ClientError;
+import io.covey.api.Missing;
+import io.covey.api.confirm.Effect;
 import io.covey.broker.Node;
 import io.covey.broker.operator.SessionCallback;
 import io.covey.broker.operator.SessionReport;
@@ -10,6 +12,8 @@ import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionSelection;
 import io.covey.bucket.model.FormatVersion;
+import io.covey.management.confirm.Removal;
+import io.covey.management.http.ApiException;
 import io.covey.management.query.RunningBroker;
 import io.covey.protocol.topic.Namespace;
 import io.covey.routing.ShardAddress;
@@ -17,6 +21,8 @@ import io.covey.rpc.ClusterRpc;
 import io.covey.rpc.RpcMethod;
 import io.covey.rpc.RpcMethod.Empty;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -36,7 +42,7 @@ final class ClientActions {
     /** The number of clients that are processed concurrently. */
     private static final int CONCURRENCY = 50;
 
-    private static final int FAILED_MAX = 100;
+    static final int FAILED_MAX = 100;
 
     /**
      * The maximum number of attempts to delete a session, which succeeds only after its bucket has recorded the
@@ -45,6 +51,11 @@ final class ClientActions {
     private static final int TRIES_MAX = 30;
 
     private static final long TRY_AGAIN_MILLIS = 100;
+    /** How far the time of a bucket's owner may be behind this node's. */
+    private static final long CLOCK_SKEW_MILLIS = 1_000;
+
+    private static final String NO_RESPONSE = "the client's partition is not responding";
+
     static final String NOT_SERVING = "this node is not ready";
 
     private final Vertx vertx;
@@ -78,52 +89,111 @@ final class ClientActions {
      */
     record Outcome(int done, List<ClientError> failed, List<String> silent) {}
 
-    /** Applies an action to each of the given clients. */
-    void act(ClientAction action, List<String> clientIds, Consumer<Outcome> onComplete) {
+    /**
+     * A client as it was when it was selected.
+     *
+     * @param messages the messages that the action would take out of its queue
+     * @param offlineMillis for how long it had been offline, if the action applies only while it stays so; otherwise -1
+     */
+    record Target(String clientId, long messages, long offlineMillis) {}
+
+    /** The result of {@link #deleteOffline}. */
+    record Deletion(boolean deleted, Missing missing) {}
+
+    /** Applies an action to each of the given clients, and counts the messages that it removes. */
+    void act(ClientAction action, List<Target> targets, Removal removal, Consumer<Outcome> onComplete) {
         switch (action.kind()) {
-            case PURGE -> new BatchRunner(clientIds, CONCURRENCY, this::purge, onComplete).next();
+            case PURGE ->
+                new BatchRunner(
+                                targets,
+                                CONCURRENCY,
+                                removal,
+                                (Target target, Consumer<@Nullable String> done) -> purge(target, removal, done),
+                                onComplete)
+                        .next();
             case SUBSCRIBE, UNSUBSCRIBE ->
                 new BatchRunner(
-                                clientIds,
+                                targets,
                                 CONCURRENCY,
-                                (String clientId, Consumer<@Nullable String> done) ->
-                                        subscriptions.change(clientId, action, done),
+                                removal,
+                                (Target target, Consumer<@Nullable String> done) ->
+                                        subscriptions.change(target.clientId(), action, done),
                                 onComplete)
                         .next();
             // Move sequentially, since all moves share the capacity of the target queue.
             case MOVE ->
                 new BatchRunner(
-                                clientIds,
+                                targets,
                                 1,
-                                (String clientId, Consumer<@Nullable String> done) -> move(clientId, action.to(), done),
+                                removal,
+                                (Target target, Consumer<@Nullable String> done) ->
+                                        move(target, action.to(), removal, done),
                                 onComplete)
                         .next();
             case BIND, UNBIND ->
                 new BatchRunner(
-                                clientIds,
+                                targets,
                                 CONCURRENCY,
-                                (String clientId, Consumer<@Nullable String> done) -> bind(clientId, action.to(), done),
+                                removal,
+                                (Target target, Consumer<@Nullable String> done) ->
+                                        bind(target.clientId(), action.to(), done),
                                 onComplete)
                         .next();
-            case DISCONNECT, END -> close(action, clientIds, onComplete);
+            case DISCONNECT, END -> close(action, targets, removal, onComplete);
         }
     }
 
-    private void close(ClientAction action, List<String> clientIds, Consumer<Outcome> onComplete) {
+    private void close(ClientAction action, List<Target> targets, Removal removal, Consumer<Outcome> onComplete) {
         boolean deletes = action.kind() == ClientAction.Kind.END;
+        List<String> clientIds = targets.stream()
+                .filter(target -> target.offlineMillis() < 0)
+                .map(Target::clientId)
+                .toList();
         clusterRpc.ask(DISCONNECT, new Disconnect(clientIds, deletes), answers -> {
             Consumer<Outcome> withSilent =
                     outcome -> onComplete.accept(new Outcome(outcome.done(), outcome.failed(), answers.silent()));
             if (deletes) {
-                new BatchRunner(clientIds, CONCURRENCY, this::end, withSilent).next();
+                new BatchRunner(
+                                targets,
+                                CONCURRENCY,
+                                removal,
+                                (Target target, Consumer<@Nullable String> done) -> end(target, removal, done),
+                                withSilent)
+                        .next();
             } else if (answers.silent().isEmpty() && !answers.all().isEmpty()) {
-                onComplete.accept(new Outcome(clientIds.size(), List.of(), List.of()));
+                onComplete.accept(new Outcome(targets.size(), List.of(), List.of()));
             } else {
-                ClientOperation confirm = (String clientId, Consumer<@Nullable String> done) ->
-                        confirmClosed(clientId, answers.silent(), done);
-                new BatchRunner(clientIds, CONCURRENCY, confirm, withSilent).next();
+                ClientOperation confirm = (Target target, Consumer<@Nullable String> done) ->
+                        confirmClosed(target.clientId(), answers.silent(), done);
+                new BatchRunner(targets, CONCURRENCY, removal, confirm, withSilent).next();
             }
         });
+    }
+
+    /** Deletes a session, unless its client has connected since it was found to be offline for this long. */
+    Future<Deletion> deleteOffline(String clientId, long offlineMillis) {
+        Context own = vertx.getOrCreateContext();
+        Promise<Deletion> deletion = Promise.promise();
+        Node node = broker.serving();
+        if (node == null) {
+            own.runOnContext(turn -> deletion.fail(new ApiException(RunningBroker.UNAVAILABLE, NOT_SERVING)));
+            return deletion.future();
+        }
+        node.endSessions(
+                new SessionSelection(clientId, false, Math.max(0, offlineMillis - CLOCK_SKEW_MILLIS)),
+                new QueryCallback<>() {
+                    @Override
+                    public void found(QueryPage<Result.SessionSummary> result) {
+                        own.runOnContext(back -> deletion.complete(
+                                new Deletion(result.total() > 0, Missing.ofPartitions(result.missing()))));
+                    }
+
+                    @Override
+                    public void unavailable(String reason) {
+                        own.runOnContext(back -> deletion.fail(new ApiException(RunningBroker.UNAVAILABLE, reason)));
+                    }
+                });
+        return deletion.future();
     }
 
     /** Fails for a client whose connection is, or may be, on a node that did not confirm the disconnect. */
@@ -158,12 +228,13 @@ final class ClientActions {
 
     /** An asynchronous operation on one client. It completes with null on success, or with an error message. */
     private interface ClientOperation {
-        void begin(String clientId, Consumer<@Nullable String> done);
+        void begin(Target target, Consumer<@Nullable String> done);
     }
 
     /** Runs an operation on a list of clients, in order and with bounded concurrency. */
     private static final class BatchRunner {
-        private final Deque<String> left;
+        private final Deque<Target> left;
+        private final Removal removal;
         private final int concurrency;
         private final ClientOperation step;
         private final Consumer<Outcome> onComplete;
@@ -171,18 +242,24 @@ final class ClientActions {
         private int running;
         private int done;
 
-        BatchRunner(List<String> clientIds, int concurrency, ClientOperation step, Consumer<Outcome> onComplete) {
-            this.left = new ArrayDeque<>(clientIds);
+        BatchRunner(
+                List<Target> targets,
+                int concurrency,
+                Removal removal,
+                ClientOperation step,
+                Consumer<Outcome> onComplete) {
+            this.left = new ArrayDeque<>(targets);
+            this.removal = removal;
             this.concurrency = concurrency;
             this.step = step;
             this.onComplete = onComplete;
         }
 
         void next() {
-            while (running < concurrency && !left.isEmpty()) {
-                String clientId = left.remove();
+            while (running < concurrency && !left.isEmpty() && !removal.scan().isCancelled()) {
+                Target target = left.remove();
                 running++;
-                step.begin(clientId, error -> finished(clientId, error));
+                step.begin(target, error -> finished(target.clientId(), error));
             }
             if (running == 0) {
                 onComplete.accept(new Outcome(done, failed, List.of()));
@@ -200,18 +277,45 @@ final class ClientActions {
         }
     }
 
-    private void purge(String clientId, Consumer<@Nullable String> done) {
-        Node node = broker.serving();
-        if (node == null) {
-            vertx.runOnContext(turn -> done.accept(NOT_SERVING));
-            return;
-        }
+    /** Returns whether a purge can spare the messages that have arrived since its preview. */
+    boolean canBoundPurges() {
+        return broker.requireServing().state().members().formatVersion() >= FormatVersion.BOUNDED_PURGES;
+    }
+
+    private void purge(Target target, Removal removal, Consumer<@Nullable String> done) {
+        String clientId = target.clientId();
+        Future.succeededFuture(clientId)
+                .compose(id -> removal.isConfirmed() && !removal.allowsNewMessages() && canBoundPurges()
+                        ? removal.repeat(
+                                        Effect.MESSAGES,
+                                        Math.min(target.messages(), removal.previewed(Effect.MESSAGES)),
+                                        max -> purge(
+                                                id, new MaintenanceCommand.PurgeOldest(id, max, removal.asOfMillis())))
+                                .mapEmpty()
+                        : purge(id, new MaintenanceCommand.PurgeQueue(id, List.of()))
+                                .onSuccess(count -> removal.counts().add(Effect.MESSAGES, count))
+                                .mapEmpty())
+                .onComplete(result -> vertx.runOnContext(turn -> done.accept(
+                        result.succeeded()
+                                ? null
+                                : String.valueOf(result.cause().getMessage()))));
+    }
+
+    private Future<Long> purge(String clientId, MaintenanceCommand command) {
         Context own = vertx.getOrCreateContext();
-        node.command(
-                clientId,
-                new MaintenanceCommand.PurgeQueue(clientId, List.of()),
-                result -> own.runOnContext(back -> done.accept(
-                        result instanceof Result.MessagesDropped ? null : "the client's partition is not responding")));
+        Promise<Long> purged = Promise.promise();
+        broker.requireServing()
+                .command(
+                        clientId,
+                        command,
+                        result -> own.runOnContext(back -> {
+                            if (result instanceof Result.MessagesDropped dropped) {
+                                purged.complete((long) dropped.messages());
+                            } else {
+                                purged.fail(NO_RESPONSE);
+                            }
+                        }));
+        return purged.future();
     }
 
     private void bind(String clientId, String owner, Consumer<@Nullable String> done) {
@@ -246,7 +350,8 @@ final class ClientActions {
         return from.equals(to) ? "the source and the target are the same client" : null;
     }
 
-    private void move(String from, String to, Consumer<@Nullable String> done) {
+    private void move(Target target, String to, Removal removal, Consumer<@Nullable String> done) {
+        String from = target.clientId();
         Node node = broker.serving();
         String problem = problemOfMove(from, to);
         if (node == null || problem != null) {
@@ -257,14 +362,33 @@ final class ClientActions {
         node.moveQueue(
                 from,
                 to,
-                outcome -> own.runOnContext(back -> done.accept(
-                        outcome.failure().isEmpty()
-                                ? null
-                                : outcome.failure() + "; " + outcome.messages() + " messages were moved")));
+                outcome -> own.runOnContext(back -> {
+                    removal.counts().add(Effect.MESSAGES, outcome.messages());
+                    done.accept(
+                            outcome.failure().isEmpty()
+                                    ? null
+                                    : outcome.failure() + "; " + outcome.messages() + " messages were moved");
+                }));
     }
 
-    private void end(String clientId, Consumer<@Nullable String> done) {
-        end(clientId, 1, done);
+    private void end(Target target, Removal removal, Consumer<@Nullable String> done) {
+        Consumer<@Nullable String> counting = error -> {
+            removal.counts().add(Effect.MESSAGES, error == null ? target.messages() : 0);
+            done.accept(error);
+        };
+        if (target.offlineMillis() < 0) {
+            end(target.clientId(), 1, counting);
+            return;
+        }
+        deleteOffline(target.clientId(), target.offlineMillis())
+                .onComplete(
+                        result -> counting.accept(
+                                result.deleted()
+                                        ? null
+                                        : result.missing().partitions() > 0
+                                                ? NO_RESPONSE
+                                                : "the client has connected, or its session has expired, since it was selected"),
+                        failure -> counting.accept(String.valueOf(failure.getMessage())));
     }
 
     private void end(String clientId, int tries, Consumer<@Nullable String> done) {

@@ -6,11 +6,13 @@ import io.covey.api.ClientsApi.QueuePage;
 import io.covey.api.ClientsApi.QueueQuery;
 import io.covey.api.ClientsApi.QueuedMessage;
 import io.covey.api.SessionsApi.SessionView;
+import io.covey.broker.Node;
 import io.covey.broker.link.LiveConnection;
 import io.covey.broker.operator.SessionCallback;
 import io.covey.broker.operator.SessionReport;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.SessionKind;
 import io.covey.management.http.Reply;
@@ -25,6 +27,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +37,7 @@ final class ClientDetails {
     private static final int SUBSCRIPTIONS_MAX = 1_000;
 
     private static final int NOT_FOUND = 404;
+    private static final int CONFLICT = 409;
     private static final int UNAVAILABLE = 503;
 
     private final RunningBroker broker;
@@ -65,16 +69,8 @@ final class ClientDetails {
                 reason -> reply.error(UNAVAILABLE, reason));
     }
 
-    /**
-     * Runs the action unless the client is known to have no session. If the lookup fails, the action still runs, since
-     * the client may be connected.
-     */
-    void ifSessionExists(Reply<?> reply, String clientId, Runnable action) {
-        ask(reply, clientId, report -> action.run(), reason -> action.run());
-    }
-
     /** Looks up the client's session, and responds with 404 if there is none. */
-    private void ask(Reply<?> reply, String clientId, Consumer<SessionReport> found, Consumer<String> unavailable) {
+    void ask(Reply<?> reply, String clientId, Consumer<SessionReport> found, Consumer<String> unavailable) {
         Context own = reply.context().vertx().getOrCreateContext();
         broker.requireServing().describe(clientId, new SessionCallback() {
             @Override
@@ -138,15 +134,39 @@ final class ClientDetails {
     private void readQueue(QueueQuery query, Reply<QueuePage> reply, boolean maySend) {
         String clientId = query.clientId();
         Context own = reply.context().vertx().getOrCreateContext();
-        broker.requireServing()
-                .command(
-                        clientId,
-                        new MaintenanceCommand.ReadQueue(clientId, false, query.limit()),
-                        result -> own.runOnContext(
-                                back -> respondWithQueue(reply, result, query.payloadBytes(), maySend)));
+        Node node = broker.requireServing();
+        boolean hasPages = node.state().members().formatVersion() >= FormatVersion.BOUNDED_PURGES;
+        Long after = query.after();
+        if (after != null && !hasPages) {
+            reply.error(
+                    CONFLICT, "after needs format version " + FormatVersion.BOUNDED_PURGES + "; complete the upgrade");
+            return;
+        }
+        node.command(
+                clientId,
+                new MaintenanceCommand.ReadQueue(clientId, false, after == null ? query.limit() : 1),
+                head -> {
+                    if (after == null || !(head instanceof Result.QueueContents all)) {
+                        own.runOnContext(
+                                back -> respondWithQueue(reply, head, null, query.payloadBytes(), maySend, hasPages));
+                    } else {
+                        node.command(
+                                clientId,
+                                new MaintenanceCommand.ReadQueueAfter(clientId, after, query.limit()),
+                                page -> own.runOnContext(back -> respondWithQueue(
+                                        reply, page, all.messages(), query.payloadBytes(), maySend, true)));
+                    }
+                });
     }
 
-    private void respondWithQueue(Reply<QueuePage> reply, @Nullable Result result, int payloadBytes, boolean maySend) {
+    /** @param total the size of the whole queue, if the result counts only the messages after a cursor */
+    private void respondWithQueue(
+            Reply<QueuePage> reply,
+            @Nullable Result result,
+            @Nullable Integer total,
+            int payloadBytes,
+            boolean maySend,
+            boolean hasPages) {
         if (!(result instanceof Result.QueueContents queue)) {
             reply.error(UNAVAILABLE, "the client's partition is not responding");
             return;
@@ -163,8 +183,13 @@ final class ClientDetails {
             messages.add(payloads.of(delivery.message(), delivery.qos(), delivery.retain(), payloadBytes, now)
                     .map(view -> new QueuedMessage(view, entry.sequence(), state)));
         }
+        int following = Math.max(0, queue.messages() - queue.first().size());
+        Long next = following > 0 && hasPages && !queue.first().isEmpty()
+                ? queue.first().get(queue.first().size() - 1).sequence()
+                : null;
         PayloadViews.all(messages.stream())
-                .onSuccess(all -> reply.send(new QueuePage(all, queue.messages())))
+                .onSuccess(all -> reply.send(new QueuePage(
+                        all, Objects.requireNonNullElse(total, queue.messages()), next, next == null ? following : 0)))
                 .onFailure(reply::fail);
     }
 }

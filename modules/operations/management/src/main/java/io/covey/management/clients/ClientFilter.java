@@ -5,6 +5,7 @@ import io.covey.api.binding.ApiJson;
 import io.covey.bucket.command.SessionFilter;
 import io.covey.bucket.command.SessionFilter.ConnectionState;
 import io.covey.management.http.ApiException;
+import io.covey.management.query.IdPattern;
 import io.covey.management.query.TenantParameter;
 import java.util.List;
 import java.util.Objects;
@@ -12,7 +13,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The client filter of a request: conditions on the session and on the connection's endpoint. */
-record ClientFilter(SessionFilter sessions, ClientEndpointFilter endpoint) {
+record ClientFilter(SessionFilter sessions, ClientEndpointFilter endpoint, IdPattern ids, IdPattern users) {
+
+    /** Returns whether the buckets can evaluate the whole filter. */
+    boolean isForBuckets() {
+        return endpoint.isAny() && !ids.hasAsterisk();
+    }
 
     /** Returns whether the request has any filter parameter. */
     static boolean isGiven(ClientSelector given) {
@@ -25,11 +31,14 @@ record ClientFilter(SessionFilter sessions, ClientEndpointFilter endpoint) {
         if (awaySeconds >= 0 && state.equals(ConnectionState.CONNECTED.word())) {
             throw new ApiException("awaySeconds selects offline clients and cannot be combined with state=connected");
         }
-        ConnectionState presence = awaySeconds >= 0 || state.equals(ConnectionState.AWAY.word())
-                ? ConnectionState.AWAY
-                : state.isEmpty() ? ConnectionState.ANY : ConnectionState.CONNECTED;
+        ConnectionState presence =
+                awaySeconds >= 0 || state.equals(ConnectionState.AWAY.word()) || state.equals("offline")
+                        ? ConnectionState.AWAY
+                        : state.isEmpty() ? ConnectionState.ANY : ConnectionState.CONNECTED;
+        IdPattern ids = IdPattern.of(TenantParameter.namespace(given.tenant()).id(pattern(given.clientId())));
+        IdPattern users = IdPattern.of(pattern(given.user()));
         SessionFilter sessions = new SessionFilter(
-                TenantParameter.namespace(given.tenant()).id(pattern(given.clientId())),
+                ids.glob(),
                 List.of(),
                 presence,
                 Boolean.TRUE.equals(given.queued()),
@@ -38,10 +47,12 @@ record ClientFilter(SessionFilter sessions, ClientEndpointFilter endpoint) {
         return new ClientFilter(
                 sessions,
                 new ClientEndpointFilter(
-                        pattern(given.user()),
+                        users.hasAsterisk() && users.isLiteral() ? users.glob() + "*" : users.glob(),
                         Objects.requireNonNullElse(given.address(), ""),
                         Objects.requireNonNullElse(given.listener(), ""),
-                        Objects.requireNonNullElse(given.protocol(), "")));
+                        Objects.requireNonNullElse(given.protocol(), "")),
+                ids,
+                users);
     }
 
     /** Converts a parameter to a wildcard pattern. A value without {@code *} matches as a substring. */

@@ -139,7 +139,8 @@ final class ClientPages {
                         cursor = page.get(max - 1).clientId();
                         break;
                     }
-                    if (filter.endpoint().isAny() || endpoint != null && includes(endpoint)) {
+                    if (filter.ids().matches(line.clientId())
+                            && (filter.endpoint().isAny() || endpoint != null && includes(endpoint))) {
                         page.add(summary(line, endpoint));
                     }
                 }
@@ -148,8 +149,9 @@ final class ClientPages {
         }
 
         private boolean includes(LatestConnection endpoint) {
-            return filter.endpoint()
-                    .includes(endpoint.user(), endpoint.address(), endpoint.listener(), endpoint.protocol());
+            return filter.users().matches(endpoint.user())
+                    && filter.endpoint()
+                            .includes(endpoint.user(), endpoint.address(), endpoint.listener(), endpoint.protocol());
         }
 
         /**

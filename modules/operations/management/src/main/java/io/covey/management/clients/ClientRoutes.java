@@ -1,18 +1,13 @@
 package io.covey.management.clients;
 
 import io.covey.api.ClientsApi;
-import io.covey.api.ClientsApi.ActionResult;
-import io.covey.api.ClientsApi.BulkAction;
 import io.covey.api.ClientsApi.ClientList;
 import io.covey.api.ClientsApi.ClientQuery;
-import io.covey.api.ClientsApi.SingleAction;
 import io.covey.api.Missing;
+import io.covey.api.SessionsApi;
 import io.covey.bucket.command.RankedQuery;
-import io.covey.management.audit.AuditLog;
-import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
-import io.covey.management.http.Responses;
 import io.covey.management.http.Routes;
 import io.covey.management.messages.PayloadViews;
 import io.covey.management.query.Rankings;
@@ -28,7 +23,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The routes under {@code /api/v1/clients}: list clients, show one, and run actions on one client or on all that match
@@ -36,21 +30,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientRoutes implements Routes {
 
-    private static final int LISTED = 100;
     private static final int LISTED_MAX = 1_000;
 
-    /** The maximum number of clients per bulk action. The response indicates whether more clients match. */
+    /** The maximum number of clients that a search on this node sorts. */
     private static final int SELECTED_MAX = 10_000;
-
-    /** Shorter than the CLI's response timeout. */
-    private static final long KEEP_ALIVE_MILLIS = 2_000;
 
     private static final int UNAVAILABLE = 503;
 
     private final ClientPages pages;
     private final SortedClients sorted;
     private final ClientDetails one;
-    private final ClientActions actions;
+    private final ActionRoutes actions;
+    private final SessionDeletions deletions;
     private final MessageCountLookup counts;
     private final PreparationRoutes preparation;
 
@@ -69,18 +60,22 @@ public final class ClientRoutes implements Routes {
         this.one = new ClientDetails(broker, endpoints, histories, health, payloads);
         this.counts = new MessageCountLookup(vertx, broker, clusterRpc);
         this.preparation = new PreparationRoutes(vertx, broker);
-        this.actions = new ClientActions(vertx, broker, clusterRpc);
+        ClientActions executor = new ClientActions(vertx, broker, clusterRpc);
+        this.actions = new ActionRoutes(broker, executor, pages, one, health);
+        this.deletions = new SessionDeletions(broker, executor, health);
     }
 
     @Override
     public void mount(Router router) {
         new ApiRouter(router)
                 .on(ClientsApi.LIST, this::list)
-                .on(ClientsApi.ACT_ON_ALL, this::actOnAll)
+                .on(ClientsApi.ACT_ON_ALL, actions::actOnAll)
                 .on(ClientsApi.SHOW, one::show)
                 .on(ClientsApi.QUEUE, one::showQueue)
                 .on(ClientsApi.COUNTERS, counts::show)
-                .on(ClientsApi.ACT, this::actOnOne);
+                .on(ClientsApi.ACT, actions::actOnOne)
+                .on(SessionsApi.DELETE_MATCHING, deletions::deleteMatching)
+                .on(SessionsApi.DELETE, deletions::deleteOne);
         preparation.mount(router);
     }
 
@@ -92,7 +87,7 @@ public final class ClientRoutes implements Routes {
         QueryDeadline deadline = new QueryDeadline();
         if (query == null) {
             listPage(reply, filter, after, max);
-        } else if (filter.endpoint().isAny()) {
+        } else if (filter.isForBuckets()) {
             sorted.list(reply, query, max, deadline);
         } else {
             // The search finds clients in the order of their ids, so this order needs only its first page.
@@ -117,37 +112,6 @@ public final class ClientRoutes implements Routes {
             }
             reply.send(new ClientList(page.clients(), page.next(), page.missing(), null, null));
         });
-    }
-
-    private void actOnOne(SingleAction request, Reply<ActionResult> reply) {
-        ClientAction action = ClientAction.of(request.action());
-        String clientId = request.clientId();
-        AuditLog.setWhat(reply.context(), action.describe() + " of " + clientId);
-        one.ifSessionExists(reply, clientId, () -> act(reply, action, List.of(clientId), null, false, Missing.NONE));
-    }
-
-    private void actOnAll(BulkAction given, Reply<ActionResult> reply) {
-        if (!ClientFilter.isGiven(given.selector())) {
-            throw new ApiException("a filter parameter is required; clientId=* selects all clients");
-        }
-        ClientAction action = ClientAction.of(given.action());
-        String after = Objects.requireNonNullElse(given.after(), "");
-        boolean dryRun = given.dryRun();
-        AuditLog.setWhat(reply.context(), action.describe() + " of all matching clients");
-        select(
-                reply,
-                ClientFilter.of(given.selector()),
-                after,
-                found -> found.clientIds().size() >= SELECTED_MAX,
-                selection -> {
-                    act(
-                            reply,
-                            action,
-                            selection.clientIds(),
-                            selection.page().next(),
-                            dryRun,
-                            selection.page().missing());
-                });
     }
 
     private record Selection(List<String> clientIds, ClientPages.Page page) {}
@@ -180,29 +144,5 @@ public final class ClientRoutes implements Routes {
             ClientPages.Page last = new ClientPages.Page(page.clients(), page.next(), missing, null);
             select(reply, filter, enough, new Selection(found.clientIds(), last), done);
         });
-    }
-
-    private void act(
-            Reply<ActionResult> reply,
-            ClientAction action,
-            List<String> clientIds,
-            @Nullable String next,
-            boolean dryRun,
-            Missing missing) {
-        Consumer<ClientActions.Outcome> respond = outcome -> reply.send(new ActionResult(
-                clientIds.size(),
-                outcome.done(),
-                outcome.failed(),
-                clientIds.stream().limit(LISTED).toList(),
-                dryRun,
-                missing.withNodes(outcome.silent()),
-                next != null,
-                next));
-        if (dryRun || clientIds.isEmpty()) {
-            respond.accept(new ClientActions.Outcome(0, List.of(), List.of()));
-        } else {
-            Responses.keepAlive(reply.context(), KEEP_ALIVE_MILLIS); // moving a queue on disk can take minutes
-            actions.act(action, clientIds, respond);
-        }
     }
 }

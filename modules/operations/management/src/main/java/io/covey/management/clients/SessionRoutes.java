@@ -2,9 +2,8 @@ package io.covey.management.clients;
 
 import io.covey.api.ClientsApi.ClientPath;
 import io.covey.api.ErrorResponse;
+import io.covey.api.Missing;
 import io.covey.api.SessionsApi;
-import io.covey.api.SessionsApi.BulkDeletion;
-import io.covey.api.SessionsApi.SessionDeletion;
 import io.covey.api.SessionsApi.SessionList;
 import io.covey.api.SessionsApi.SessionQuery;
 import io.covey.api.SessionsApi.SessionView;
@@ -12,27 +11,29 @@ import io.covey.broker.operator.SessionCallback;
 import io.covey.broker.operator.SessionReport;
 import io.covey.broker.query.QueryCallback;
 import io.covey.broker.query.QueryPage;
-import io.covey.bucket.command.MaintenanceCommand;
+import io.covey.bucket.command.MaintenanceCommand.SortOrder;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.command.SessionFilter;
 import io.covey.bucket.command.SessionSelection;
-import io.covey.management.http.ApiException;
+import io.covey.management.confirm.Page;
+import io.covey.management.confirm.Scan;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
 import io.covey.management.http.Responses;
 import io.covey.management.query.ClusterTime;
+import io.covey.management.query.IdPattern;
 import io.covey.observability.Health;
 import io.covey.observability.Sessions;
 import io.vertx.core.Context;
 import io.vertx.ext.web.Router;
-import java.util.Locale;
+import java.util.List;
 import java.util.Objects;
+import java.util.PriorityQueue;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
-/** The routes that list, show and delete sessions. {@code AccessGuard} authorizes the requests. */
+/** The routes that list and show sessions. {@code AccessGuard} authorizes the requests. */
 public final class SessionRoutes {
 
-    private static final int LISTED = 50;
     private static final int NOT_FOUND = 404;
     private static final int UNAVAILABLE = 503;
 
@@ -46,11 +47,7 @@ public final class SessionRoutes {
 
     public static void mount(Router router, Sessions sessions, Health health) {
         SessionRoutes routes = new SessionRoutes(sessions, health);
-        new ApiRouter(router)
-                .on(SessionsApi.LIST, routes::list)
-                .on(SessionsApi.DELETE_MATCHING, routes::deleteMatching)
-                .on(SessionsApi.SHOW, routes::show)
-                .on(SessionsApi.DELETE, routes::deleteOne);
+        new ApiRouter(router).on(SessionsApi.LIST, routes::list).on(SessionsApi.SHOW, routes::show);
     }
 
     private void show(ClientPath path, Reply<SessionView> reply) {
@@ -80,60 +77,65 @@ public final class SessionRoutes {
     }
 
     private void list(SessionQuery query, Reply<SessionList> reply) {
-        sessions.list(
-                selection(query.match(), query.absentSeconds()),
-                MaintenanceCommand.SortOrder.valueOf(query.order().toUpperCase(Locale.ROOT)),
-                query.limit(),
-                responder(reply, false));
-    }
-
-    /** Deletes all offline sessions that {@link #list} would return for the same parameters. */
-    private void deleteMatching(BulkDeletion request, Reply<SessionList> reply) {
-        if (request.match() == null && request.absentSeconds() == null) {
-            throw new ApiException("match or absentSeconds is required; match=* selects all sessions");
+        IdPattern pattern = IdPattern.of(Objects.requireNonNullElse(query.match(), "*"));
+        Long seconds = query.absentSeconds();
+        long offlineMillis = seconds == null ? SessionSelection.ALSO_CONNECTED : TimeUnit.SECONDS.toMillis(seconds);
+        SortOrder order = query.order().equals("queue") ? SortOrder.QUEUE : SortOrder.ABSENT;
+        if (pattern.hasAsterisk()) {
+            search(pattern, offlineMillis, order, query.limit(), reply);
+            return;
         }
-        delete(
-                selection(request.match(), Objects.requireNonNullElse(request.absentSeconds(), 0L)),
-                request.dryRun(),
-                reply);
-    }
-
-    /** Deletes one session. A {@code *} in the client id is matched literally. */
-    private void deleteOne(SessionDeletion request, Reply<SessionList> reply) {
-        delete(new SessionSelection(request.clientId(), false, 0), request.dryRun(), reply);
-    }
-
-    private void delete(SessionSelection selection, boolean dryRun, Reply<SessionList> reply) {
-        if (dryRun) {
-            sessions.list(selection, MaintenanceCommand.SortOrder.ABSENT, LISTED, responder(reply, false));
-        } else {
-            sessions.end(selection, responder(reply, true));
-        }
-    }
-
-    private static SessionSelection selection(@Nullable String match, @Nullable Long offlineSeconds) {
-        long offlineMillis =
-                offlineSeconds == null ? SessionSelection.ALSO_CONNECTED : TimeUnit.SECONDS.toMillis(offlineSeconds);
-        return new SessionSelection(match == null ? "*" : match, true, offlineMillis);
-    }
-
-    private QueryCallback<Result.SessionSummary> responder(Reply<SessionList> reply, boolean deletes) {
         Context own = reply.context().vertx().getOrCreateContext();
-        return new QueryCallback<>() {
-            @Override
-            public void found(QueryPage<Result.SessionSummary> result) {
-                own.runOnContext(back -> reply.send(new SessionList(
-                        deletes ? null : result.total(),
-                        deletes ? result.total() : null,
-                        result.partitionsMissing(),
-                        result.missing().isEmpty() ? null : result.missing(),
-                        SessionViews.of(result.first(), ClusterTime.now(health), System.currentTimeMillis()))));
-            }
+        sessions.list(
+                new SessionSelection(pattern.glob(), true, offlineMillis), order, query.limit(), new QueryCallback<>() {
+                    @Override
+                    public void found(QueryPage<Result.SessionSummary> result) {
+                        own.runOnContext(back -> reply.send(
+                                view(result.first(), result.total(), Missing.ofPartitions(result.missing()))));
+                    }
 
-            @Override
-            public void unavailable(String reason) {
-                own.runOnContext(back -> reply.error(UNAVAILABLE, reason));
-            }
-        };
+                    @Override
+                    public void unavailable(String reason) {
+                        own.runOnContext(back -> reply.error(UNAVAILABLE, reason));
+                    }
+                });
+    }
+
+    /** Sorts and counts the matches of a pattern with escapes on this node, because buckets cannot. */
+    private void search(IdPattern pattern, long offlineMillis, SortOrder order, int max, Reply<SessionList> reply) {
+        SessionFilter filter = new SessionFilter(
+                pattern.glob(),
+                pattern.isLiteral() ? pattern.parts() : List.of(),
+                offlineMillis < 0 ? SessionFilter.ConnectionState.ANY : SessionFilter.ConnectionState.AWAY,
+                false,
+                false,
+                Math.max(0, offlineMillis));
+        PriorityQueue<Result.SessionSummary> first =
+                new PriorityQueue<>(order.comparator().reversed());
+        int[] total = {0};
+        Scan scan = new Scan(reply.context());
+        scan.forEach(
+                        after -> Page.<Result.SessionSummary>read(
+                                answer -> sessions.find(filter, after, Page.ITEMS_MAX, answer)),
+                        session -> {
+                            if (pattern.matches(session.clientId())) {
+                                first.add(session);
+                                if (++total[0] > max) {
+                                    first.remove();
+                                }
+                            }
+                        })
+                .map(done -> view(order.first(max, List.copyOf(first)), total[0], scan.missing()))
+                .onComplete(reply::send, reply::fail);
+    }
+
+    private SessionList view(List<Result.SessionSummary> first, int total, Missing missing) {
+        return new SessionList(
+                total,
+                null,
+                missing.partitions(),
+                missing.partitionIds(),
+                SessionViews.of(first, ClusterTime.now(health), System.currentTimeMillis()),
+                null);
     }
 }

@@ -1,5 +1,6 @@
 package io.covey.management.http;
 
+import io.covey.api.binding.Alias;
 import io.covey.api.binding.ApiField;
 import io.covey.api.binding.Endpoint;
 import io.covey.api.binding.RequestReader;
@@ -41,7 +42,7 @@ public final class ParameterCheck {
                 .toList();
         Map<String, String> given = pathParameters(context, endpoint);
         for (Map.Entry<String, String> each : context.queryParams()) {
-            String name = each.getKey();
+            String name = canonicalName(each.getKey(), endpoint);
             if (name.equals(Endpoint.NAME_IN_QUERY)) {
                 continue;
             }
@@ -60,6 +61,16 @@ public final class ParameterCheck {
         RequestReader<Q> reader = new RequestReader<>(endpoint, given, body == null ? "" : body.toString());
         context.put(IS_DRY_RUN, reader.isDryRun());
         return reader;
+    }
+
+    private static String canonicalName(String given, Endpoint<?, ?> endpoint) {
+        return endpoint.parameters().stream()
+                .filter(field -> field.annotation(Alias.class)
+                        .filter(alias -> alias.value().equals(given))
+                        .isPresent())
+                .map(ApiField::name)
+                .findFirst()
+                .orElse(given);
     }
 
     private static Map<String, String> pathParameters(RoutingContext context, Endpoint<?, ?> endpoint) {

@@ -9,10 +9,15 @@ import io.covey.api.DeadLettersApi.PurgeRequest;
 import io.covey.api.DeadLettersApi.Purged;
 import io.covey.api.DeadLettersApi.ReplayRequest;
 import io.covey.api.DeadLettersApi.Replayed;
+import io.covey.api.confirm.Confirmation;
+import io.covey.api.confirm.Effect;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.deadletter.DeadLetter;
 import io.covey.deadletter.DeadLetterException;
 import io.covey.deadletter.DeadLetterQueue;
 import io.covey.management.audit.AuditLog;
+import io.covey.management.confirm.Counts;
+import io.covey.management.confirm.Removal;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
@@ -23,8 +28,10 @@ import io.covey.management.query.ClusterTime;
 import io.covey.management.query.RunningBroker;
 import io.covey.protocol.topic.Namespace;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -101,7 +108,7 @@ public final class DeadLetterRoutes implements Routes {
         Instant failedAt = ClusterTime.toInstantOrNull(letter.failedAtMillis(), clusterMillis);
         DeadLetter.Content content = letter.content();
         if (content == null) {
-            return new DeadLetterView(failedAt, letter.reason(), null, null, null, null, null, null, null);
+            return new DeadLetterView(failedAt, letter.reason(), null, null, null, null, null, null, null, null);
         }
         byte[] body = content.body();
         PayloadText shown = PayloadText.of(body, body.length, payloadBytes);
@@ -114,7 +121,8 @@ public final class DeadLetterRoutes implements Routes {
                 body.length,
                 shown.text(),
                 shown.encoding(),
-                content.original() ? "message" : "row");
+                content.original() ? "message" : "row",
+                body.length > payloadBytes);
     }
 
     private void replay(ReplayRequest request, Reply<Replayed> reply) {
@@ -137,31 +145,80 @@ public final class DeadLetterRoutes implements Routes {
     }
 
     private void purge(PurgeRequest request, Reply<Purged> reply) {
-        if (request.tenant() != null) {
-            purgeTenant(request, request.tenant(), reply);
-            return;
-        }
-        if (request.limit() != null) {
-            throw new ApiException(BAD_REQUEST, "limit needs tenant");
-        }
-        await(reply, queue(request.name()).purge(), count -> {
-            AuditLog.setWhat(reply.context(), "purged " + count + " dead letters");
-            reply.send(new Purged(count, null, null));
-        });
-    }
-
-    private void purgeTenant(PurgeRequest request, String tenant, Reply<Purged> reply) {
-        if (endpoints.equals(DeadLettersApi.OF_SOURCES)) {
+        String tenant = request.tenant();
+        if (tenant != null && endpoints.equals(DeadLettersApi.OF_SOURCES)) {
             throw new ApiException(BAD_REQUEST, "the dead letters of a source are Kafka records, which have no tenant");
         }
-        if (!Namespace.isValidName(tenant)) {
+        if (tenant != null && !Namespace.isValidName(tenant)) {
             throw new ApiException(BAD_REQUEST, "tenant must have " + Namespace.NAME_SYNTAX);
         }
-        long limit = Objects.requireNonNullElse(request.limit(), Long.MAX_VALUE);
-        await(reply, queue(request.name()).purgeTenant(tenant, limit), done -> {
-            AuditLog.setWhat(reply.context(), "purged " + done.purged() + " dead letters of the tenant " + tenant);
-            reply.send(new Purged(done.purged(), done.remaining(), done.left()));
-        });
+        if (request.limit() != null && !request.confirmation().equals(Confirmation.NONE)) {
+            throw new ApiException(BAD_REQUEST, "limit cannot be combined with dryRun or confirm");
+        }
+        DeadLetterQueue queue = queue(request.name());
+        Removal removal = new Removal(
+                reply,
+                request.confirmation(),
+                List.of(endpoints.owner(), request.name(), Objects.requireNonNullElse(tenant, "")),
+                "purges the dead letters" + (tenant == null ? "" : " of the tenant " + tenant),
+                broker.clusterMillis(),
+                Effect.DEAD_LETTERS);
+        (tenant == null ? purgeAll(queue, removal) : purgeTenant(queue, tenant, request.limit(), removal))
+                .onFailure(failure -> AuditLog.addWhat(reply.context(), "failed: " + failure.getMessage()))
+                .onComplete(reply::send, removal::fail);
+    }
+
+    private Future<Purged> purgeAll(DeadLetterQueue queue, Removal removal) {
+        Future<?> done;
+        if (removal.isConfirmed()
+                && broker.requireServing().state().members().formatVersion() >= FormatVersion.BOUNDED_PURGES) {
+            removal.keepAlive();
+            done = removal.repeat(
+                    Effect.DEAD_LETTERS,
+                    removal.previewed(Effect.DEAD_LETTERS),
+                    max -> onLoop(queue.purgeOldest(max, removal.asOfMillis())));
+        } else {
+            done = removal.survey(counts -> add(queue.count(), counts))
+                    .compose(covered ->
+                            removal.isDryRun() ? Future.succeededFuture(0L) : add(queue.purge(), removal.counts()));
+        }
+        return done.map(purged -> response(removal, null, null));
+    }
+
+    private static Future<Purged> purgeTenant(
+            DeadLetterQueue queue, String tenant, @Nullable Long limit, Removal removal) {
+        String rest = removal.resumesAfter();
+        Long remaining = rest == null ? limit : Long.valueOf(rest);
+        return removal.survey(counts -> add(queue.count(tenant), counts))
+                .compose(covered -> removal.isDryRun()
+                        ? Future.succeededFuture(response(removal, null, null))
+                        : onLoop(queue.purgeTenant(tenant, Objects.requireNonNullElse(remaining, Long.MAX_VALUE)))
+                                .map(done -> {
+                                    removal.counts().add(Effect.DEAD_LETTERS, done.purged());
+                                    if (done.remaining() > 0) {
+                                        removal.leaveRest(Long.toString(done.remaining()));
+                                    }
+                                    return response(removal, done.remaining(), done.left());
+                                }));
+    }
+
+    private static Purged response(Removal removal, @Nullable Long remaining, @Nullable Long left) {
+        Effect effect = removal.finish();
+        return new Purged(removal.isDryRun() ? 0 : effect.count(Effect.DEAD_LETTERS), remaining, left, effect);
+    }
+
+    private static Future<Long> add(CompletableFuture<Long> letters, Counts counts) {
+        return onLoop(letters)
+                .andThen(result -> counts.add(Effect.DEAD_LETTERS, result.succeeded() ? result.result() : 0));
+    }
+
+    /** Returns a future of the current event loop, which fails with status 503 if the operation cannot complete now. */
+    static <T> Future<T> onLoop(CompletableFuture<T> operation) {
+        return Future.fromCompletionStage(operation, Objects.requireNonNull(Vertx.currentContext()))
+                .recover(failure -> Future.failedFuture(
+                        Responses.causeOf(failure) instanceof DeadLetterException cause
+                                ? new ApiException(RunningBroker.UNAVAILABLE, String.valueOf(cause.getMessage()))
+                                : failure));
     }
 
     /** Continues on the management event loop. An operation that cannot complete now gets status 503. */

@@ -3,18 +3,18 @@ package io.covey.management.integration;
 import io.covey.api.GroupsApi.GroupDeleted;
 import io.covey.api.GroupsApi.GroupDeletion;
 import io.covey.api.Missing;
+import io.covey.api.confirm.Effect;
 import io.covey.broker.declared.DeclaredGroup;
-import io.covey.broker.declared.DeclaredGroups.Removal;
+import io.covey.broker.declared.DeclaredGroups;
 import io.covey.bucket.command.GroupQueuesQuery;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.config.Configuration;
 import io.covey.config.SharedSubscriptionKeys.Declared;
-import io.covey.deadletter.DeadLetterException;
 import io.covey.management.admin.OverrideRoutes;
-import io.covey.management.audit.AuditLog;
+import io.covey.management.confirm.Counts;
+import io.covey.management.confirm.Removal;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.Reply;
-import io.covey.management.http.Responses;
 import io.covey.management.query.Rankings;
 import io.covey.management.query.RunningBroker;
 import io.covey.rpc.ClusterRpc;
@@ -37,7 +37,7 @@ final class GroupDeletions {
             new RpcMethod<>("group-source", GroupFilter.class, GroupSource.class);
     private static final int CONFLICT = 409;
 
-    private final Vertx vertx;
+    private final RunningBroker broker;
     private final ClusterRpc clusterRpc;
     private final Supplier<Configuration> configuration;
     private final GroupDirectory groups;
@@ -56,7 +56,7 @@ final class GroupDeletions {
             Supplier<Configuration> configuration,
             GroupDirectory groups,
             @Nullable OverrideRoutes settings) {
-        this.vertx = vertx;
+        this.broker = broker;
         this.clusterRpc = clusterRpc;
         this.configuration = configuration;
         this.groups = groups;
@@ -77,17 +77,58 @@ final class GroupDeletions {
     }
 
     void delete(GroupDeletion request, Reply<GroupDeleted> reply) {
+        Removal removal = new Removal(
+                reply,
+                request.confirmation(),
+                List.of("group", request.name()),
+                "deletes the group " + request.name(),
+                broker.clusterMillis(),
+                Effect.GROUPS,
+                Effect.MESSAGES,
+                Effect.DEAD_LETTERS);
         groups.find(request.name())
-                .compose(group -> requireNotInFiles(group, true)
-                        .compose(missing -> backlog(group))
-                        .compose(messages -> {
-                            requireConfirmation(request, group, messages);
-                            AuditLog.setWhat(reply.context(), "deletes the group " + group.name());
-                            return resetOverrides(group, reply)
-                                    .compose(reset -> requireNotInFiles(group, false))
-                                    .compose(missing -> remove(group, request.force(), messages, missing));
-                        }))
+                .compose(group -> requireNotInFiles(group, true).compose(silent -> backlog(group)
+                        .compose(messages -> DeadLetterRoutes.onLoop(
+                                        groups.deadLetters(group).count())
+                                .map(deadLetters -> new Contents(messages, deadLetters)))
+                        .compose(contents -> removal.isDryRun()
+                                ? Future.succeededFuture(response(group, contents, silent, removal))
+                                : delete(request, group, contents, removal, reply))))
                 .onComplete(reply::send, reply::fail);
+    }
+
+    private record Contents(long messages, long deadLetters) {}
+
+    private Future<GroupDeleted> delete(
+            GroupDeletion request, DeclaredGroup group, Contents contents, Removal removal, Reply<?> reply) {
+        if (removal.isConfirmed() && !request.force()) {
+            Counts now = new Counts(List.of());
+            count(group, contents, now);
+            removal.requireCovered(now);
+        } else if (!request.force() && contents.messages() + contents.deadLetters() > 0) {
+            throw new ApiException(
+                    CONFLICT,
+                    "the group has " + contents.messages() + " messages and " + contents.deadLetters()
+                            + " dead letters; confirm their deletion with force=true, or --force");
+        }
+        boolean force = request.force() || removal.isConfirmed();
+        return resetOverrides(group, reply)
+                .compose(reset -> requireNotInFiles(group, false))
+                .compose(missing -> remove(group, force)
+                        .map(purged -> response(group, new Contents(contents.messages(), purged), missing, removal)));
+    }
+
+    /** The messages of a group stay for as long as it has members. */
+    private static void count(DeclaredGroup group, Contents contents, Counts counts) {
+        counts.add(Effect.GROUPS, 1);
+        counts.add(Effect.MESSAGES, group.measured().members() == 0 ? contents.messages() : 0);
+        counts.add(Effect.DEAD_LETTERS, contents.deadLetters());
+    }
+
+    private static GroupDeleted response(DeclaredGroup group, Contents contents, Missing missing, Removal removal) {
+        count(group, contents, removal.counts());
+        return new GroupDeleted(
+                contents.messages(), group.measured().members(), contents.deadLetters(), missing, removal.finish());
     }
 
     /** Reads all queues, because the home of a spread group learns their sizes with a delay. */
@@ -103,16 +144,6 @@ final class GroupDeletions {
                                     queue.size().messages() + queue.size().lent())
                             .sum();
                 });
-    }
-
-    private static void requireConfirmation(GroupDeletion request, DeclaredGroup group, long messages) {
-        long deadLetters = group.measured().deadLetters();
-        if (!request.force() && messages + deadLetters > 0) {
-            throw new ApiException(
-                    CONFLICT,
-                    "the group has " + messages + " messages and " + deadLetters
-                            + " dead letters; confirm their deletion with force=true, or --force");
-        }
     }
 
     /** Fails if a node's configuration has the group. Returns the nodes that did not respond. */
@@ -145,32 +176,29 @@ final class GroupDeletions {
         return reset.future();
     }
 
-    private Future<GroupDeleted> remove(DeclaredGroup group, boolean force, long messages, Missing missing) {
+    /** Returns the number of deleted dead letters. */
+    private Future<Long> remove(DeclaredGroup group, boolean force) {
         // Without its declaration, the group's dead letters could no longer be found if their deletion failed.
-        return purge(group, force)
-                .compose(first -> groups.<Removal>call(done -> groups.port().undeclare(group.filter(), force, done))
-                        .compose(removal -> switch (removal) {
-                            case REMOVED -> purge(group, true);
-                            case HAS_BACKLOG ->
-                                Future.failedFuture(new ApiException(
-                                        CONFLICT,
-                                        "the group has just received messages, and stays declared without its configuration;"
-                                                + " declare it again, or confirm with force=true, or --force"));
-                            case UNAVAILABLE ->
-                                Future.failedFuture(new ApiException(
-                                        RunningBroker.UNAVAILABLE, "the group's partition is unavailable; retry"));
-                        })
-                        .map(late -> new GroupDeleted(messages, group.measured().members(), first + late, missing)));
+        return purge(group, force).compose(first -> groups.<DeclaredGroups.Removal>call(
+                        done -> groups.port().undeclare(group.filter(), force, done))
+                .compose(removal -> switch (removal) {
+                    case REMOVED -> purge(group, true);
+                    case HAS_BACKLOG ->
+                        Future.failedFuture(new ApiException(
+                                CONFLICT,
+                                "the group has just received messages, and stays declared without its configuration;"
+                                        + " declare it again, or confirm with force=true, or --force"));
+                    case UNAVAILABLE ->
+                        Future.failedFuture(new ApiException(
+                                RunningBroker.UNAVAILABLE, "the group's partition is unavailable; retry"));
+                })
+                .map(late -> first + late));
     }
 
     private Future<Long> purge(DeclaredGroup group, boolean confirmed) {
         if (!confirmed) {
             return Future.succeededFuture(0L);
         }
-        return Future.fromCompletionStage(groups.deadLetters(group).purge(), vertx.getOrCreateContext())
-                .recover(failure -> Future.failedFuture(
-                        Responses.causeOf(failure) instanceof DeadLetterException cause
-                                ? new ApiException(RunningBroker.UNAVAILABLE, String.valueOf(cause.getMessage()))
-                                : failure));
+        return DeadLetterRoutes.onLoop(groups.deadLetters(group).purge());
     }
 }

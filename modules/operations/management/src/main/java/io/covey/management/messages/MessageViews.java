@@ -42,6 +42,7 @@ public final class MessageViews {
                 shown.text(),
                 shown.encoding(),
                 payload.length,
+                payload.length > payloadBytes,
                 qos.value(),
                 retain,
                 ClusterTime.toInstant(message.publishedAtMillis(), clusterMillis),

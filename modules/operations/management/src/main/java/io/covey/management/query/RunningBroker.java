@@ -28,6 +28,11 @@ public interface RunningBroker {
     /** Returns the event loop of {@link Node#operatorShard}. Valid only while the node is serving. */
     EventLoop operatorLoop();
 
+    /** Returns the cluster time. Fails the request with status 503 while the node is not serving. */
+    default long clusterMillis() {
+        return requireServing().operatorLoop().clusterMillis();
+    }
+
     /** Returns the number of event loops that serve clients. */
     int shards();
 }

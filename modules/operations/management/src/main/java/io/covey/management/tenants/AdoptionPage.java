@@ -9,6 +9,7 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionFilter;
 import io.covey.bucket.model.SessionKind;
 import io.covey.management.http.Reply;
+import io.covey.management.query.IdPattern;
 import io.covey.management.query.RunningBroker;
 import io.covey.protocol.topic.Namespace;
 import io.vertx.core.Context;
@@ -27,20 +28,22 @@ final class AdoptionPage implements QueryCallback<Result.SessionSummary> {
 
     private final Node node;
     private final Namespace tenant;
+    private final IdPattern pattern;
     private final Reply<TenantsApi.SessionsAdopted> reply;
     private final Context own;
     private final Map<String, String> failed = new TreeMap<>();
 
-    AdoptionPage(Node node, Namespace tenant, Reply<TenantsApi.SessionsAdopted> reply) {
+    AdoptionPage(Node node, Namespace tenant, IdPattern pattern, Reply<TenantsApi.SessionsAdopted> reply) {
+        this.pattern = pattern;
         this.node = node;
         this.tenant = tenant;
         this.reply = reply;
         this.own = reply.context().vertx().getOrCreateContext();
     }
 
-    void begin(String pattern, String after) {
+    void begin(String after) {
         node.findClients(
-                new SessionFilter(pattern, List.of(), SessionFilter.ConnectionState.ANY, false, false, 0),
+                new SessionFilter(pattern.glob(), List.of(), SessionFilter.ConnectionState.ANY, false, false, 0),
                 after,
                 SESSIONS_MAX,
                 SEARCH_MILLIS_MAX,
@@ -53,6 +56,7 @@ final class AdoptionPage implements QueryCallback<Result.SessionSummary> {
             List<Future<Void>> moves = page.first().stream()
                     .map(Result.SessionSummary::clientId)
                     .filter(id -> !Namespace.isScoped(id) && SessionKind.of(id) == SessionKind.CLIENT)
+                    .filter(pattern::matches)
                     .map(this::move)
                     .toList();
             Future.all(moves)

@@ -3,18 +3,24 @@ package io.covey.management.tenants;
 import io.covey.api.Missing;
 import io.covey.api.TenantsApi;
 import io.covey.api.TenantsApi.TenantDeleted;
+import io.covey.api.confirm.Effect;
 import io.covey.broker.Node;
-import io.covey.broker.operator.TenantDeletion;
 import io.covey.broker.query.QueryPage;
+import io.covey.bucket.tenant.SharedBacklog;
 import io.covey.config.Configuration;
 import io.covey.config.Key;
 import io.covey.config.SharedSubscriptionKeys.Declared;
 import io.covey.config.TenantKeys;
 import io.covey.management.admin.OverrideRoutes;
 import io.covey.management.admin.TenantAccounts;
+import io.covey.management.confirm.Counts;
+import io.covey.management.confirm.Removal;
+import io.covey.management.http.ApiException;
 import io.covey.management.http.Reply;
 import io.covey.protocol.topic.Namespace;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +30,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request to delete a tenant. It closes the tenant's topics, then checks the shared queues, and only then deletes, so
- * that no queued message can bring data back after a complete deletion. Confined to the management event loop.
+ * One request to delete a tenant. It closes the tenant's topics, then checks the shared queues, and deletes only if they
+ * have none of its messages, which could bring data back. Confined to the management event loop.
  *
  * @param settings null if this node's settings cannot change at runtime
  */
@@ -35,16 +41,102 @@ record DeletionSteps(
         @Nullable OverrideRoutes settings,
         TenantAccounts accounts,
         TenantsApi.DeletionRequest request,
+        Removal removal,
         Reply<TenantDeleted> reply) {
 
+    private static final int CONFLICT = 409;
+
     void begin() {
-        Key<Boolean> deleted = TenantKeys.DELETED.named(request.name());
-        Iterator<String> groups = (request.purge() ? groups() : List.<String>of()).iterator();
-        if (settings == null || configuration.get().get(deleted) || !TenantRoutes.isUpgraded(node)) {
-            resetGroups(groups);
-        } else {
-            settings.change(reply.context(), Map.of(deleted.name(), "true"), status -> resetGroups(groups));
+        if (!removal.isDryRun() && !removal.isConfirmed()) {
+            close();
+            return;
         }
+        removal.keepAlive();
+        findHolders()
+                .compose(holders -> {
+                    List<String> blocking = blocking(holders);
+                    if (removal.isConfirmed() && !blocking.isEmpty()) {
+                        throw new ApiException(
+                                CONFLICT,
+                                "the tenant still has messages in " + String.join(", ", blocking)
+                                        + "; nothing was deleted; let them be consumed, or purge its dead letters, and retry");
+                    }
+                    removal.scan().addMissing(Missing.ofPartitions(holders.missing()));
+                    return removal.survey(this::count).map(blocking);
+                })
+                .onComplete(
+                        blocking -> {
+                            if (removal.isDryRun()) {
+                                respondUnchanged(blocking);
+                            } else if (!removal.scan().isCancelled()) {
+                                close();
+                            }
+                        },
+                        reply::fail);
+    }
+
+    private Future<?> count(Counts counts) {
+        Namespace tenant = Namespace.of(request.name());
+        Future<?> data = new TenantInventory(node, tenant, removal.scan()).count(counts);
+        if (!request.purge()) {
+            return data;
+        }
+        return data.compose(counted -> {
+            counts.add(Effect.GROUPS, groups().stream().filter(this::isOverride).count());
+            return accounts.count(reply.context(), tenant, counts);
+        });
+    }
+
+    private void respondUnchanged(List<String> blocking) {
+        reply.send(new TenantDeleted(
+                0,
+                false,
+                blocking,
+                List.of(),
+                List.of(),
+                groups(),
+                removal.scan().missing(),
+                removal.finish()));
+    }
+
+    private Future<QueryPage<String>> findHolders() {
+        Context own = reply.context().vertx().getOrCreateContext();
+        Promise<QueryPage<String>> found = Promise.promise();
+        node.tenantDeletion().findHolders(request.name(), holders -> own.runOnContext(back -> found.complete(holders)));
+        return found.future();
+    }
+
+    /** Returns the shared queues that must still consume messages. The tenant's deferred queues are deleted with it. */
+    private List<String> blocking(QueryPage<String> holders) {
+        return holders.first().stream()
+                .filter(queue -> !SharedBacklog.tenantOfDeferred(queue).equals(request.name()))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private void close() {
+        Key<Boolean> deleted = TenantKeys.DELETED.named(request.name());
+        if (settings == null || configuration.get().get(deleted) || !TenantRoutes.isUpgraded(node)) {
+            checkQueues();
+        } else {
+            settings.change(reply.context(), Map.of(deleted.name(), "true"), status -> checkQueues());
+        }
+    }
+
+    private void checkQueues() {
+        findHolders().onSuccess(holders -> {
+            if (blocking(holders).isEmpty() && holders.missing().isEmpty()) {
+                resetGroups((request.purge() ? groups() : List.<String>of()).iterator(), holders);
+            } else {
+                removal.scan().addMissing(Missing.ofPartitions(holders.missing()));
+                respondUnchanged(blocking(holders));
+            }
+        });
+    }
+
+    private boolean isOverride(String group) {
+        return configuration.get().source(Declared.FILTER.named(group)).equals(Configuration.RUNTIME_OVERRIDE);
     }
 
     private List<String> groups() {
@@ -55,19 +147,17 @@ record DeletionSteps(
     }
 
     /** A group of a file keeps its overrides, because one of them may be what confines it to the tenant. */
-    private void resetGroups(Iterator<String> groups) {
+    private void resetGroups(Iterator<String> groups, QueryPage<String> holders) {
         while (settings != null && groups.hasNext()) {
             String group = groups.next();
-            if (configuration.get().source(Declared.FILTER.named(group)).equals(Configuration.RUNTIME_OVERRIDE)) {
-                settings.resetSection(reply.context(), Declared.SECTION + "." + group, () -> resetGroups(groups));
+            if (isOverride(group)) {
+                settings.resetSection(
+                        reply.context(), Declared.SECTION + "." + group, () -> resetGroups(groups, holders));
                 return;
             }
         }
         Context own = reply.context().vertx().getOrCreateContext();
-        TenantDeletion deletion = node.tenantDeletion();
-        deletion.findHolders(
-                request.name(),
-                holders -> deletion.run(request.name(), data -> own.runOnContext(back -> finish(holders, data))));
+        node.tenantDeletion().run(request.name(), data -> own.runOnContext(back -> finish(holders, data)));
     }
 
     private void finish(QueryPage<String> holders, QueryPage<Integer> data) {
@@ -76,14 +166,23 @@ record DeletionSteps(
                 .sorted()
                 .toList();
         boolean isEmpty = holders.first().isEmpty() && data.first().isEmpty() && missing.isEmpty();
-        Consumer<TenantAccounts.Remaining> respond = left -> reply.send(new TenantDeleted(
-                data.total() + left.deleted(),
-                isEmpty && (!request.purge() || left.users().isEmpty()),
-                holders.first().stream().distinct().sorted().toList(),
-                left.users(),
-                left.tokens(),
-                groups(),
-                Missing.ofPartitions(missing)));
+        Consumer<TenantAccounts.Remaining> respond = left -> {
+            int deleted = data.total() + left.deleted();
+            boolean complete = isEmpty && (!request.purge() || left.users().isEmpty());
+            removal.counts().add(Effect.RECORDS, deleted);
+            if (!complete && deleted > 0) {
+                removal.leaveRest("");
+            }
+            reply.send(new TenantDeleted(
+                    deleted,
+                    complete,
+                    holders.first().stream().distinct().sorted().toList(),
+                    left.users(),
+                    left.tokens(),
+                    groups(),
+                    Missing.ofPartitions(missing),
+                    removal.finish()));
+        };
         if (!isEmpty) {
             respond.accept(new TenantAccounts.Remaining(List.of(), List.of(), 0));
         } else if (request.purge()) {

@@ -24,11 +24,13 @@ import io.covey.config.TenantKeys;
 import io.covey.management.admin.OverrideRoutes;
 import io.covey.management.admin.TenantAccounts;
 import io.covey.management.audit.AuditLog;
+import io.covey.management.confirm.Removal;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
 import io.covey.management.http.Routes;
 import io.covey.management.query.FindingSource;
+import io.covey.management.query.IdPattern;
 import io.covey.management.query.RunningBroker;
 import io.covey.management.query.TenantParameter;
 import io.covey.protocol.topic.Namespace;
@@ -200,8 +202,8 @@ public final class TenantRoutes implements Routes, FindingSource {
             throw new ApiException("clients must be a pattern of client ids, such as meter-*");
         }
         AuditLog.setWhat(reply.context(), "moves the sessions " + request.clients() + " into the tenant " + name);
-        new AdoptionPage(node, Namespace.of(name), reply)
-                .begin(request.clients(), Objects.requireNonNullElse(request.after(), ""));
+        new AdoptionPage(node, Namespace.of(name), IdPattern.of(request.clients()), reply)
+                .begin(Objects.requireNonNullElse(request.after(), ""));
     }
 
     private void delete(TenantsApi.DeletionRequest request, Reply<TenantDeleted> reply) {
@@ -211,11 +213,15 @@ public final class TenantRoutes implements Routes, FindingSource {
                     CONFLICT, "suspend the tenant '" + name + "' first, or its clients would create new data");
         }
         report(); // nodes of an earlier release cannot delete a tenant
-        AuditLog.setWhat(
-                reply.context(),
+        Removal removal = new Removal(
+                reply,
+                request.confirmation(),
+                List.of("tenant", name, request.purge()),
                 "deletes the data of the tenant " + name
-                        + (request.purge() ? ", and its users, tokens and groups" : ""));
-        new DeletionSteps(broker.requireServing(), configuration, settings, accounts, request, reply).begin();
+                        + (request.purge() ? ", and its users, tokens and groups" : ""),
+                broker.clusterMillis());
+        removal.allowNewMessages(request.withNewMessages());
+        new DeletionSteps(broker.requireServing(), configuration, settings, accounts, request, removal, reply).begin();
     }
 
     @Override

@@ -2,44 +2,62 @@ package io.covey.management.topics;
 
 import io.covey.api.DelayedApi;
 import io.covey.api.DelayedApi.Cancellation;
+import io.covey.api.DelayedApi.DelayedCancellation;
+import io.covey.api.DelayedApi.DelayedContent;
 import io.covey.api.DelayedApi.DelayedEntry;
 import io.covey.api.DelayedApi.DelayedList;
-import io.covey.api.DelayedApi.DelayedPath;
+import io.covey.api.DelayedApi.DelayedRead;
 import io.covey.api.DelayedApi.DelayedSearch;
 import io.covey.api.DelayedApi.DelayedSelector;
+import io.covey.api.DelayedApi.SingleCancellation;
 import io.covey.api.Missing;
+import io.covey.api.confirm.Confirmation;
+import io.covey.api.confirm.Effect;
 import io.covey.broker.delayed.DelayedPort;
+import io.covey.broker.delayed.DelayedPort.Cancelled;
+import io.covey.broker.delayed.DelayedPort.Id;
+import io.covey.broker.query.QueryPage;
 import io.covey.bucket.command.DelayedQuery;
-import io.covey.bucket.model.DelayedKey;
-import io.covey.management.audit.AuditLog;
+import io.covey.bucket.command.DelayedQuery.Item;
+import io.covey.bucket.model.FormatVersion;
+import io.covey.management.confirm.Counts;
+import io.covey.management.confirm.Page;
+import io.covey.management.confirm.Removal;
+import io.covey.management.confirm.Selection;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
 import io.covey.management.http.Routes;
+import io.covey.management.messages.PayloadViews;
 import io.covey.management.query.ClusterTime;
 import io.covey.management.query.Rankings;
 import io.covey.management.query.RunningBroker;
+import io.covey.protocol.Message;
 import io.covey.protocol.topic.TopicFilters;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
 import java.util.List;
 import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
-/** The routes that list and cancel delayed messages. */
+/** The routes that list, show and cancel delayed messages. */
 public final class DelayedRoutes implements Routes {
     private static final int NOT_FOUND = 404;
 
-    /** An id has the partition, the due time and the number of a message. */
-    private static final Pattern ID = Pattern.compile("([0-9]{1,9})-([0-9]{1,18})-([0-9]{1,9})");
+    private static final int CONFLICT = 409;
+    private static final String UNKNOWN = "no delayed message has this id; it may have been published";
 
     private final Vertx vertx;
     private final RunningBroker broker;
     private final Rankings rankings;
+    private final PayloadViews payloads;
 
     /** @param vertx provides the management event loop */
-    public DelayedRoutes(Vertx vertx, RunningBroker broker) {
+    public DelayedRoutes(Vertx vertx, RunningBroker broker, PayloadViews payloads) {
+        this.payloads = payloads;
         this.vertx = vertx;
         this.broker = broker;
         this.rankings = new Rankings(vertx, broker);
@@ -50,6 +68,7 @@ public final class DelayedRoutes implements Routes {
         new ApiRouter(router)
                 .on(DelayedApi.LIST, this::list)
                 .on(DelayedApi.CANCEL_MATCHING, this::cancelMatching)
+                .on(DelayedApi.SHOW, this::show)
                 .on(DelayedApi.CANCEL, this::cancel);
     }
 
@@ -66,75 +85,206 @@ public final class DelayedRoutes implements Routes {
         return broker.requireServing().delayed();
     }
 
-    private void list(DelayedSearch search, Reply<DelayedList> reply) {
-        DelayedQuery query = query(search.selector());
-        DelayedPort port = port();
-        rankings.rank(query, search.limit()).onSuccess(page -> {
-            long now = broker.operatorLoop().clusterMillis();
-            List<DelayedEntry> messages = page.first().stream()
-                    .map(item -> view(item, port.partitionOf(item.clientId()), now))
-                    .toList();
-            reply.send(new DelayedList(messages, page.total(), Missing.ofPartitions(page.missing())));
-        });
+    private static Predicate<Item> search(DelayedSelector given) {
+        String part = TopicRoutes.lowerCase(given.contains());
+        return item -> TopicRoutes.lowerCase(item.topic()).contains(part)
+                || TopicRoutes.lowerCase(item.clientId()).contains(part);
     }
 
-    private static DelayedEntry view(DelayedQuery.Item item, int partition, long clusterMillis) {
-        DelayedKey key = item.key();
+    private static Id id(String name, String text) {
+        Id id = Id.parse(text);
+        if (id == null) {
+            throw new ApiException(
+                    name + " must be the id of a listed message, such as 17-1798329600000-0, not '" + text + "'");
+        }
+        return id;
+    }
+
+    private <T> Future<T> call(Consumer<Consumer<T>> operation) {
+        Promise<T> result = Promise.promise();
+        operation.accept(value -> vertx.runOnContext(back -> result.complete(value)));
+        return result.future();
+    }
+
+    private void requireFormat(int version, String feature) {
+        if (broker.requireServing().state().members().formatVersion() < version) {
+            throw new ApiException(CONFLICT, feature + " needs format version " + version + "; complete the upgrade");
+        }
+    }
+
+    private Future<QueryPage<Item>> read(DelayedQuery query, Predicate<Item> wanted, String after, int max) {
+        requireFormat(FormatVersion.SLICED_QUERIES, "this request");
+        return call(done -> port().list(query, wanted, after, max, done));
+    }
+
+    private void list(DelayedSearch search, Reply<DelayedList> reply) {
+        DelayedQuery query = query(search.selector());
+        Predicate<Item> wanted = search(search.selector());
+        boolean searches = search.selector().contains() != null;
+        String after = search.after() == null ? "" : id("after", search.after()).text();
+        DelayedPort port = port();
+        boolean ranks = !port.hasPages() && !searches && after.isEmpty();
+        Future<QueryPage<Item>> page =
+                ranks ? rankings.rank(query, search.limit()) : read(query, wanted, after, search.limit());
+        Future<QueryPage<Item>> all =
+                searches ? call(done -> port.count(query, wanted, done)) : rankings.rank(query, 1);
+        Future.all(page, all)
+                .map(both -> {
+                    long now = broker.clusterMillis();
+                    return new DelayedList(
+                            page.result().first().stream()
+                                    .map(item -> view(item, port.idOf(item), now))
+                                    .toList(),
+                            all.result().total(),
+                            page.result().next(),
+                            Missing.ofPartitions(page.result().missing())
+                                    .plus(Missing.ofPartitions(all.result().missing())));
+                })
+                .onComplete(reply::send, reply::fail);
+    }
+
+    private static DelayedEntry view(Item item, Id id, long clusterMillis) {
         return new DelayedEntry(
-                partition + "-" + key.dueMillis() + "-" + key.number(),
+                id.text(),
                 item.topic(),
                 item.clientId(),
                 item.qos(),
                 item.retain(),
                 item.payloadBytes(),
                 ClusterTime.toInstant(item.receivedAtMillis(), clusterMillis),
-                ClusterTime.toInstant(key.dueMillis(), clusterMillis));
+                ClusterTime.toInstant(item.key().dueMillis(), clusterMillis));
     }
 
-    private void cancel(DelayedPath path, Reply<Cancellation> reply) {
-        String id = path.id();
-        Matcher parts = ID.matcher(id);
-        if (!parts.matches()) {
-            throw new ApiException(
-                    "id must be the id of a listed message, such as 17-1798329600000-0, not '" + id + "'");
+    private void show(DelayedRead request, Reply<DelayedContent> reply) {
+        Id id = id("id", request.id());
+        requireFormat(FormatVersion.BOUNDED_PURGES, "reading a delayed message");
+        long now = broker.clusterMillis();
+        this.<QueryPage<Message>>call(done -> port().read(id, done))
+                .map(found -> {
+                    requireFound(found.first().size(), found.missing());
+                    return found.first().get(0);
+                })
+                .compose(message -> payloads.of(message, message.qos(), message.retain(), request.payloadBytes(), now))
+                .map(view -> new DelayedContent(
+                        id.text(), ClusterTime.toInstant(id.key().dueMillis(), now), view))
+                .onComplete(reply::send, reply::fail);
+    }
+
+    private static void requireFound(int messages, List<Integer> missing) {
+        if (messages == 0 && !missing.isEmpty()) {
+            throw new ApiException(RunningBroker.UNAVAILABLE, "the message's partition did not respond; retry");
         }
-        AuditLog.setWhat(reply.context(), "cancels the delayed message " + id);
-        DelayedKey key = new DelayedKey(Long.parseLong(parts.group(2)), Integer.parseInt(parts.group(3)));
-        port().cancel(
-                        Integer.parseInt(parts.group(1)),
-                        key,
-                        outcome -> vertx.runOnContext(back -> {
-                            if (!outcome.missing().isEmpty()) {
-                                reply.error(
-                                        RunningBroker.UNAVAILABLE,
-                                        "the partition did not confirm the cancellation; retry");
-                            } else if (outcome.messages() == 0) {
-                                reply.error(NOT_FOUND, "no delayed message has this id; it may have been published");
-                            } else {
-                                respond(reply, outcome);
-                            }
-                        }));
+        if (messages == 0) {
+            throw new ApiException(NOT_FOUND, UNKNOWN);
+        }
     }
 
-    private void cancelMatching(DelayedSelector selector, Reply<Cancellation> reply) {
+    private void cancel(SingleCancellation request, Reply<Cancellation> reply) {
+        Id id = id("id", request.id());
+        Removal removal = new Removal(
+                reply,
+                request.confirmation(),
+                List.of("delayed", id),
+                "cancels the delayed message " + id.text(),
+                broker.clusterMillis(),
+                Effect.DELAYED);
+        Future<Cancelled> outcome = removal.isDryRun() ? find(id) : cancel(id);
+        outcome.map(found -> {
+                    requireFound(found.messages(), found.missing());
+                    removal.counts().add(Effect.DELAYED, found.messages());
+                    return response(removal, removal.finish());
+                })
+                .onComplete(reply::send, reply::fail);
+    }
+
+    private Future<Cancelled> find(Id id) {
+        String after = id.predecessor().text();
+        DelayedPort port = port();
+        return read(new DelayedQuery("", ""), item -> true, after, 1)
+                .map(page -> new Cancelled(
+                        (int) page.first().stream()
+                                .filter(item -> port.idOf(item).equals(id))
+                                .count(),
+                        page.missing()));
+    }
+
+    private Future<Cancelled> cancel(Id id) {
+        return call(done -> port().cancel(id.partition(), id.key(), done));
+    }
+
+    private void cancelMatching(DelayedCancellation request, Reply<Cancellation> reply) {
+        DelayedSelector selector = request.selector();
         DelayedQuery query = query(selector);
-        if (query.filter().isEmpty() && query.clientId().isEmpty()) {
-            throw new ApiException("the parameter filter or clientId is required");
+        if (query.filter().isEmpty() && query.clientId().isEmpty() && selector.contains() == null) {
+            throw new ApiException("the parameter filter or clientId is required, or contains");
         }
-        AuditLog.setWhat(
-                reply.context(),
-                "cancels the delayed messages"
-                        + (query.filter().isEmpty() ? "" : " to " + query.filter())
-                        + (query.clientId().isEmpty() ? "" : " of " + query.clientId()));
-        port().cancel(
-                        query,
-                        outcome -> vertx.runOnContext(back -> {
-                            AuditLog.addWhat(reply.context(), outcome.messages() + " cancelled");
-                            respond(reply, outcome);
-                        }));
+        String what = "cancels the delayed messages"
+                + (query.filter().isEmpty() ? "" : " to " + query.filter())
+                + (query.clientId().isEmpty() ? "" : " of " + query.clientId());
+        Removal removal = new Removal(
+                reply, request.confirmation(), List.of(selector), what, broker.clusterMillis(), Effect.DELAYED);
+        boolean isOneCommand = !port().hasPages()
+                && selector.contains() == null
+                && request.confirmation().equals(Confirmation.NONE);
+        Future<Effect> effect = isOneCommand
+                ? this.<Cancelled>call(done -> port().cancel(query, done)).map(outcome -> {
+                    record(outcome, removal);
+                    return removal.finish();
+                })
+                : removal.run(new Matches(removal, query, search(selector)), "");
+        effect.map(result -> response(removal, result)).onComplete(reply::send, removal::fail);
     }
 
-    private static void respond(Reply<Cancellation> reply, DelayedPort.Cancelled outcome) {
-        reply.send(new Cancellation(outcome.messages(), Missing.ofPartitions(outcome.missing())));
+    private static void record(Cancelled outcome, Removal removal) {
+        removal.counts().add(Effect.DELAYED, outcome.messages());
+        removal.scan().addMissing(Missing.ofPartitions(outcome.missing()));
+    }
+
+    private static Cancellation response(Removal removal, Effect effect) {
+        return new Cancellation(
+                removal.isDryRun() ? 0 : effect.count(Effect.DELAYED),
+                removal.scan().missing(),
+                effect);
+    }
+
+    /** The selected messages that had been received at the time of the preview. */
+    private final class Matches implements Selection<Item> {
+        private final Removal removal;
+        private final DelayedQuery query;
+        private final Predicate<Item> wanted;
+
+        Matches(Removal removal, DelayedQuery query, Predicate<Item> wanted) {
+            long asOfMillis = removal.asOfMillis();
+            this.removal = removal;
+            this.query = query;
+            this.wanted = wanted.and(item -> item.receivedAtMillis() <= asOfMillis);
+        }
+
+        @Override
+        public Future<Page<Item>> read(String after) {
+            return DelayedRoutes.this.read(query, wanted, after, Page.ITEMS_MAX).map(Page::of);
+        }
+
+        @Override
+        public void count(Item item, Counts counts) {
+            counts.add(Effect.DELAYED, 1);
+        }
+
+        @Override
+        public Future<?> remove(List<Item> items, Counts removed) {
+            return Future.all(items.stream()
+                    .map(item -> cancel(port().idOf(item)).onSuccess(outcome -> record(outcome, removal)))
+                    .toList());
+        }
+
+        @Override
+        public boolean mayGrow() {
+            return false;
+        }
+
+        @Override
+        public boolean pauses() {
+            return removal.isSliceOver();
+        }
     }
 }

@@ -5,8 +5,6 @@ import io.covey.api.MessagesApi.MessageView;
 import io.covey.api.MessagesApi.SubscribeQuery;
 import io.covey.api.Missing;
 import io.covey.api.RetainedApi;
-import io.covey.api.RetainedApi.RetainedDeleted;
-import io.covey.api.RetainedApi.RetainedDeletion;
 import io.covey.api.RetainedApi.RetainedList;
 import io.covey.api.RetainedApi.RetainedQuery;
 import io.covey.api.SubscriptionsApi;
@@ -24,15 +22,11 @@ import io.covey.management.http.Reply;
 import io.covey.management.http.Responses;
 import io.covey.management.http.Routes;
 import io.covey.management.messages.MessageStream;
-import io.covey.management.messages.OperatorPublisher;
 import io.covey.management.messages.PayloadViews;
 import io.covey.management.query.NodeReplies;
 import io.covey.management.query.Rankings;
 import io.covey.management.query.RunningBroker;
 import io.covey.protocol.Message;
-import io.covey.protocol.Properties;
-import io.covey.protocol.QoS;
-import io.covey.protocol.packet.Publish;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.rpc.ClusterRpc;
 import io.covey.rpc.QueryDeadline;
@@ -54,21 +48,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The routes that list a topic's subscribers, list and delete retained messages, and subscribe. */
+/** The routes that list a topic's subscribers, list retained messages, and subscribe. */
 public final class TopicRoutes implements Routes {
-    private static final int LISTED = 100;
-
-    /** The maximum number of retained messages deleted per request. The response indicates whether more remain. */
-    private static final int DELETED_MAX = 10_000;
-
     private static final int FORBIDDEN = 403;
     private static final int UNAVAILABLE = 503;
     private static final RpcMethod<ReceiverSearch, NodeReceivers> RECEIVERS =
             new RpcMethod<>("receivers", ReceiverSearch.class, NodeReceivers.class);
-    private static final byte[] NOTHING = {};
 
     private final RunningBroker broker;
     private final ClusterRpc clusterRpc;
@@ -93,7 +80,7 @@ public final class TopicRoutes implements Routes {
         new ApiRouter(router)
                 .on(SubscriptionsApi.RECEIVERS, this::receivers)
                 .on(RetainedApi.LIST, this::retained)
-                .on(RetainedApi.DELETE, this::delete)
+                .on(RetainedApi.DELETE, (request, reply) -> new RetainedRemoval(broker, request, reply).run())
                 .on(MessagesApi.SUBSCRIBE, this::subscribe);
     }
 
@@ -216,17 +203,11 @@ public final class TopicRoutes implements Routes {
         String filter = filter(query.filter());
 
         if (query.order().equals("topic")) {
-            list(
-                    reply,
-                    filter,
-                    wanted(query.contains(), query.olderSeconds()),
-                    UnaryOperator.identity(),
-                    after,
-                    max,
-                    page -> views(page.first(), payloadBytes)
-                            .map(views -> new RetainedList(views, page.next(), Missing.ofPartitions(page.missing())))
-                            .onSuccess(reply::send)
-                            .onFailure(reply::fail));
+            list(reply, filter, wanted(query.contains(), query.olderSeconds()), after, max, page -> views(
+                            page.first(), payloadBytes)
+                    .map(views -> new RetainedList(views, page.next(), Missing.ofPartitions(page.missing())))
+                    .onSuccess(reply::send)
+                    .onFailure(reply::fail));
         } else if (after == null) {
             listOldest(
                             new RankedQuery.OldestRetained(
@@ -255,7 +236,7 @@ public final class TopicRoutes implements Routes {
                         read.messages(), read.missing().plus(Missing.ofPartitions(oldest.missing())))));
     }
 
-    private static String lowerCase(@Nullable String text) {
+    static String lowerCase(@Nullable String text) {
         return text == null ? "" : text.toLowerCase(Locale.ROOT);
     }
 
@@ -275,7 +256,7 @@ public final class TopicRoutes implements Routes {
                         || message.topic().toLowerCase(Locale.ROOT).contains(contains));
     }
 
-    private static String filter(String filter) {
+    static String filter(String filter) {
         if (!TopicFilters.isValidFilter(filter)) {
             throw new ApiException(
                     "filter must be a Topic Filter such as sensors/+/state or sensors/#, not '" + filter + "'");
@@ -287,84 +268,20 @@ public final class TopicRoutes implements Routes {
             Reply<?> reply,
             String filter,
             Predicate<Message> wanted,
-            UnaryOperator<Message> kept,
             @Nullable String after,
             int max,
             Consumer<QueryPage<Message>> done) {
         Context own = reply.context().vertx().getOrCreateContext();
-        broker.requireServing()
-                .listRetained(filter, wanted, kept, after == null ? "" : after, max, new QueryCallback<>() {
-                    @Override
-                    public void found(QueryPage<Message> result) {
-                        own.runOnContext(back -> done.accept(result));
-                    }
+        broker.requireServing().listRetained(filter, wanted, after == null ? "" : after, max, new QueryCallback<>() {
+            @Override
+            public void found(QueryPage<Message> result) {
+                own.runOnContext(back -> done.accept(result));
+            }
 
-                    @Override
-                    public void unavailable(String reason) {
-                        own.runOnContext(back -> reply.error(UNAVAILABLE, reason));
-                    }
-                });
-    }
-
-    private void delete(RetainedDeletion query, Reply<RetainedDeleted> reply) {
-        String filter = filter(query.filter());
-        boolean dryRun = query.dryRun();
-        list(
-                reply,
-                filter,
-                wanted(query.contains(), query.olderSeconds()),
-                TopicRoutes::topicOnly,
-                null,
-                DELETED_MAX,
-                page -> {
-                    List<String> topics =
-                            page.first().stream().map(Message::topic).toList();
-                    if (dryRun || topics.isEmpty()) {
-                        respondDeleted(reply, topics, 0, page, dryRun);
-                        return;
-                    }
-                    List<Publish> deletions = topics.stream()
-                            .map(topic ->
-                                    new Publish(false, QoS.AT_LEAST_ONCE, true, topic, 0, Properties.EMPTY, NOTHING))
-                            .toList();
-                    publish(reply, deletions, outcome -> {
-                        long deleted = outcome.results().values().stream()
-                                .filter(result -> !result.reason().isError())
-                                .count();
-                        respondDeleted(reply, topics, (int) deleted, page, false);
-                    });
-                });
-    }
-
-    private static Message topicOnly(Message message) {
-        return new Message(message.topic(), NOTHING, message.qos(), true, Properties.EMPTY, 0, Message.NEVER);
-    }
-
-    private static void respondDeleted(
-            Reply<RetainedDeleted> reply, List<String> topics, int deleted, QueryPage<Message> page, boolean dryRun) {
-        reply.send(new RetainedDeleted(
-                topics.size(),
-                deleted,
-                topics.stream().limit(LISTED).toList(),
-                page.next() != null,
-                dryRun,
-                Missing.ofPartitions(page.missing())));
-    }
-
-    // Publishing.
-
-    private void publish(Reply<?> reply, List<Publish> messages, Consumer<OperatorPublisher.Outcome> done) {
-        Context own = reply.context().vertx().getOrCreateContext();
-        OperatorPublisher.begin(
-                broker.requireServing(),
-                broker.operatorLoop(),
-                new ArrayList<>(messages),
-                outcome -> own.runOnContext(back -> {
-                    if (outcome.results().isEmpty()) {
-                        reply.error(UNAVAILABLE, outcome.failure());
-                    } else {
-                        done.accept(outcome);
-                    }
-                }));
+            @Override
+            public void unavailable(String reason) {
+                own.runOnContext(back -> reply.error(UNAVAILABLE, reason));
+            }
+        });
     }
 }

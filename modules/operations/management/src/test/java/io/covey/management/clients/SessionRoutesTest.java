@@ -7,6 +7,7 @@ import io.covey.broker.query.QueryCallback;
 import io.covey.broker.query.QueryPage;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.command.SessionFilter;
 import io.covey.bucket.command.SessionSelection;
 import io.covey.control.EventLoop;
 import io.covey.management.ManagementServer;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -66,9 +68,14 @@ class SessionRoutesTest {
         }
 
         @Override
-        public void end(SessionSelection selection, QueryCallback<Result.SessionSummary> answer) {
-            asked.add(selection);
-            answer.found(new QueryPage<>(List.of(), 3, null, List.of()));
+        public void find(SessionFilter filter, String after, int max, QueryCallback<Result.SessionSummary> answer) {
+            answer.found(new QueryPage<>(
+                    Stream.of("a*1", "a*2", "ab3")
+                            .map(id -> new Result.SessionSummary(id, false, 0, 1, 1, 2, 300, 4))
+                            .toList(),
+                    3,
+                    null,
+                    List.of()));
         }
     };
 
@@ -157,33 +164,22 @@ class SessionRoutesTest {
 
     @Test
     void aWrongParameterIsNamed() throws Exception {
-        assertThat(ask(400, "GET", "?order=size").getString("error")).contains("order must be one of absent, queue");
+        assertThat(ask(400, "GET", "?order=size").getString("error"))
+                .contains("order must be one of offline, absent, queue");
         assertThat(ask(400, "GET", "?limit=0").getString("error")).contains("limit must be");
         assertThat(ask(400, "GET", "?limit=many").getString("error")).contains("limit must be");
         assertThat(ask(400, "GET", "?absentSeconds=1d").getString("error")).contains("absentSeconds must be");
-        assertThat(ask(400, "DELETE", "?absentSeconds=-5&match=*").getString("error"))
-                .contains("absentSeconds must be");
         assertThat(asked).isEmpty();
     }
 
     @Test
-    void allThatMatchAreEndedOrOne() throws Exception {
-        assertThat(ask(200, "DELETE", "?match=sensor-*").getInteger("ended")).isEqualTo(3);
-        ask(200, "DELETE", "?absentSeconds=86400");
-        ask(200, "DELETE", "/a*b%2Fc");
+    void anEscapedAsteriskIsNoWildcard() throws Exception {
+        JsonObject found = ask(200, "GET", "?match=a%5C**&limit=1&order=offline&offlineSeconds=0");
 
-        assertThat(asked)
-                .containsExactly(
-                        new SessionSelection("sensor-*", true, 0),
-                        new SessionSelection("*", true, 86_400_000),
-                        new SessionSelection("a*b/c", false, 0));
-    }
-
-    @Test
-    void nobodyEndsAllSessionsByAccident() throws Exception {
-        assertThat(ask(400, "DELETE", "").getString("error")).contains("match=* selects all sessions");
-
-        assertThat(asked).isEmpty();
+        assertThat(found.getInteger("selected")).isEqualTo(2);
+        assertThat(found.getJsonArray("sessions"))
+                .extracting(each -> ((JsonObject) each).getString("clientId"))
+                .containsExactly("a*1");
     }
 
     @Test

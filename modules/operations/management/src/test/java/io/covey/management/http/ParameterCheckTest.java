@@ -111,7 +111,7 @@ class ParameterCheckTest {
                     .isNotEqualTo(400);
             assertThat(audited()).first().isEqualTo(operation.method + " " + uri);
         }
-        assertThat(port.changes).containsExactlyInAnyOrder("end", "end", "drain");
+        assertThat(port.changes).containsExactly("drain");
     }
 
     @Test

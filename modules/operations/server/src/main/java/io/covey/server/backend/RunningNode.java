@@ -2,12 +2,14 @@ package io.covey.server.backend;
 
 import io.covey.broker.Node;
 import io.covey.broker.operator.SessionCallback;
+import io.covey.broker.query.BucketQueries;
 import io.covey.broker.query.QueryCallback;
 import io.covey.broker.rpc.RpcHandler;
 import io.covey.broker.rpc.ScatterGatherResult;
 import io.covey.broker.spi.Tracer;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.command.SessionFilter;
 import io.covey.bucket.command.SessionSelection;
 import io.covey.bucket.memory.QueueObserver;
 import io.covey.control.EventLoop;
@@ -172,16 +174,12 @@ public final class RunningNode implements Sessions, RunningBroker, TraceSource {
     }
 
     @Override
-    public void end(SessionSelection selection, QueryCallback<Result.SessionSummary> answer) {
+    public void find(SessionFilter filter, String after, int max, QueryCallback<Result.SessionSummary> answer) {
         Node current = serving();
         if (current == null) {
             answer.unavailable(NOT_SERVING);
         } else {
-            LOG.info(
-                    "deleting sessions on operator request; clientIds={} minOfflineMillis={}",
-                    selection.clientIds(),
-                    selection.offlineMillisMin());
-            current.endSessions(selection, answer);
+            current.findClients(filter, after, max, BucketQueries.MILLIS_MAX, answer);
         }
     }
 }

@@ -353,7 +353,7 @@ public final class ManagementPort {
                 new TopicTreeRoutes(vertx, node, rpc, roster, metrics.traffic(), node::clusterMillis, payloads),
                 new TrafficRoutes(rpc, metrics.traffic(), node::clusterMillis),
                 new SubscriptionRoutes(vertx, node, rpc),
-                new DelayedRoutes(vertx, node),
+                new DelayedRoutes(vertx, node, payloads),
                 new ListenerRoutes(rpc, listeners::all),
                 new BackupRoutes(vertx, backup, administration.state(), metrics.meters()),
                 new ClientRoutes(vertx, node, rpc, metrics.history(), histories, health, payloads),

@@ -30,6 +30,12 @@ class TenantLettersPurgeTest {
                         .toList();
     }
 
+    private static String token(ReceiptNode node, String command) throws Exception {
+        return new JsonObject(covey(0, node.process, command + " --dry-run --json"))
+                .getJsonObject("effect")
+                .getString("confirm");
+    }
+
     @Test
     void theOtherTenantsKeepTheirLettersAndTheDeletionCompletes() throws Exception {
         ReceiptNode node = new ReceiptNode(List.of(
@@ -52,12 +58,22 @@ class TenantLettersPurgeTest {
             assertThat(covey(2, node.process, "sinks out --purge-tenant a/b")).contains("tenant must have");
             covey(0, node.process, "tenants acme --suspend");
             assertThat(covey(1, node.process, "tenants acme --delete")).contains("--purge-tenant");
+            assertThat(node.process.get("/api/v1/sessions/$tenants%2Facme%2Fapp"))
+                    .as("a blocked deletion deletes nothing")
+                    .contains("\"epoch\"");
+            assertThat(covey(0, node.process, "tenants acme --delete --purge --dry-run"))
+                    .contains("nothing can be deleted until", "1 session, 0 messages", "1 user");
+            assertThat(covey(0, node.process, "sinks out --purge-tenant acme --dry-run"))
+                    .contains("3 dead letters");
 
             for (String owner : List.of("groups jobs", "sinks out")) {
                 assertThat(covey(0, node.process, owner + " --purge-tenant acme"))
                         .contains("3 dead letters of acme purged");
                 assertThat(letters(node, owner.replace(' ', '/'), "payload")).containsExactly("job1", "job3", "job5");
             }
+            assertThat(covey(0, node.process, "sinks out --purge --confirm " + token(node, "sinks out --purge")))
+                    .contains("3 dead letters purged");
+            covey(0, node.process, "tenants acme --delete --confirm " + token(node, "tenants acme --delete"));
             Waiting.untilDone("the tenant is deleted", () -> covey(0, node.process, "tenants acme --delete"));
             covey(0, node.process, "groups jobs --replay");
             for (String job : List.of("job1", "job3", "job5")) {

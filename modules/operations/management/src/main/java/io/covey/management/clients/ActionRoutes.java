@@ -1,0 +1,150 @@
+package io.covey.management.clients;
+
+import io.covey.api.ClientsApi.ActionResult;
+import io.covey.api.ClientsApi.BulkAction;
+import io.covey.api.ClientsApi.ClientSummary;
+import io.covey.api.ClientsApi.SingleAction;
+import io.covey.api.Missing;
+import io.covey.api.confirm.Confirmation;
+import io.covey.api.confirm.Effect;
+import io.covey.bucket.command.Result;
+import io.covey.bucket.command.SessionFilter;
+import io.covey.management.clients.ClientActions.Target;
+import io.covey.management.confirm.Page;
+import io.covey.management.confirm.Removal;
+import io.covey.management.http.ApiException;
+import io.covey.management.http.Reply;
+import io.covey.management.query.ClusterTime;
+import io.covey.management.query.RunningBroker;
+import io.covey.observability.Health;
+import io.covey.rpc.QueryDeadline;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.LongConsumer;
+
+/** The routes that run an action on one client, or on all that match a filter. Confined to the management event loop. */
+final class ActionRoutes {
+
+    private final RunningBroker broker;
+    private final ClientActions actions;
+    private final ClientPages pages;
+    private final ClientDetails details;
+    private final Health health;
+
+    ActionRoutes(RunningBroker broker, ClientActions actions, ClientPages pages, ClientDetails details, Health health) {
+        this.broker = broker;
+        this.actions = actions;
+        this.pages = pages;
+        this.details = details;
+        this.health = health;
+    }
+
+    private Removal removal(Reply<?> reply, Confirmation given, ClientAction action, List<?> clients, String whom) {
+        return new Removal(
+                reply,
+                given,
+                List.of(action, clients),
+                action.describe() + " of " + whom,
+                ClusterTime.now(health),
+                action.takesMessages()
+                        ? new String[] {Effect.CLIENTS, Effect.MESSAGES}
+                        : new String[] {Effect.CLIENTS});
+    }
+
+    private static void allowNewMessages(Removal removal, ClientAction action, boolean allowed) {
+        if (allowed && !action.takesMessages()) {
+            throw new ApiException("withNewMessages applies only to the actions end, purge and move");
+        }
+        removal.allowNewMessages(allowed);
+    }
+
+    void actOnOne(SingleAction request, Reply<ActionResult> reply) {
+        ClientAction action = ClientAction.of(request.action());
+        String clientId = request.clientId();
+        Removal removal = removal(reply, request.confirmation(), action, List.of("client", clientId), clientId);
+        allowNewMessages(removal, action, request.withNewMessages());
+        LongConsumer run = messages -> {
+            Page<Target> only = new Page<>(List.of(new Target(clientId, messages, -1)), null, Missing.NONE);
+            new ClientSelection(actions, action, removal, after -> Future.succeededFuture(only), false)
+                    .run("")
+                    .onComplete(reply::send, removal::fail);
+        };
+        details.ask(reply, clientId, report -> run.accept(messagesOf(report.session(), action)), reason -> {
+            if (action.takesMessages() && (removal.isDryRun() || removal.isConfirmed())) {
+                reply.error(RunningBroker.UNAVAILABLE, reason);
+            } else {
+                run.accept(0); // the client may be connected, although its partition is unavailable
+            }
+        });
+    }
+
+    /** Counts the messages that an action takes. A purge or move leaves those that a connected client is receiving. */
+    private static long messagesOf(Result.SessionDescription session, ClientAction action) {
+        boolean leavesSent = session.owner() != null && action.kind() != ClientAction.Kind.END;
+        return session.queue().messages() - (leavesSent ? session.queue().inFlight() : 0L);
+    }
+
+    void actOnAll(BulkAction request, Reply<ActionResult> reply) {
+        if (!ClientFilter.isGiven(request.selector())) {
+            throw new ApiException("a filter parameter is required; clientId=* selects all clients");
+        }
+        ClientAction action = ClientAction.of(request.action());
+        ClientFilter filter = ClientFilter.of(request.selector());
+        String start = Objects.requireNonNullElse(request.after(), "");
+        String given = Objects.requireNonNullElse(request.selector().clientId(), "");
+        Removal removal =
+                removal(reply, request.confirmation(), action, List.of(filter, start), "all matching clients");
+        allowNewMessages(removal, action, request.withNewMessages());
+        boolean bindsNames = filter.sessions().queued() || filter.sessions().dropped();
+        ClientSelection selection =
+                new ClientSelection(actions, action, removal, after -> read(filter, given, removal, after), bindsNames);
+        Future<?> unambiguous = given.contains("*") && start.isEmpty()
+                ? SessionSelector.requireUnambiguous(broker, removal, filter.ids())
+                : Future.succeededFuture();
+        unambiguous.compose(checked -> selection.run(start)).onComplete(reply::send, removal::fail);
+    }
+
+    private Future<Page<Target>> read(ClientFilter filter, String pattern, Removal removal, String after) {
+        Promise<ClientPages.Page> found = Promise.promise();
+        pages.list(filter, after, Page.ITEMS_MAX, new QueryDeadline(), found::complete);
+        return found.future().map(page -> {
+            if (page.error() != null) {
+                throw new ApiException(RunningBroker.UNAVAILABLE, page.error());
+            }
+            long nowMillis = ClusterTime.now(health);
+            Instant now = ClusterTime.toInstant(nowMillis, nowMillis);
+            Instant asOf = ClusterTime.toInstant(removal.asOfMillis(), nowMillis);
+            boolean hasPreview = removal.isDryRun() || removal.isConfirmed();
+            List<Target> targets = page.clients().stream()
+                    .filter(client -> SessionSelector.isSelectable(client.clientId(), pattern))
+                    .filter(client -> !hasPreview || isUnchangedSince(asOf, client, filter))
+                    .map(client -> target(client, filter, now))
+                    .toList();
+            return new Page<>(targets, page.next(), page.missing());
+        });
+    }
+
+    /** Returns whether a client has neither connected nor disconnected, nor been offline long enough, since a time. */
+    private static boolean isUnchangedSince(Instant asOf, ClientSummary client, ClientFilter filter) {
+        Instant disconnectedAt = client.state().equals("connected") ? null : client.disconnectedAt();
+        Instant since = disconnectedAt == null
+                ? client.contact().connectedAt()
+                : disconnectedAt.plusMillis(filter.sessions().offlineMillisMin());
+        return since == null || !since.isAfter(asOf);
+    }
+
+    private static Target target(ClientSummary client, ClientFilter filter, Instant now) {
+        Instant disconnectedAt = client.disconnectedAt();
+        boolean mustStayOffline = filter.sessions().presence() == SessionFilter.ConnectionState.AWAY;
+        return new Target(
+                client.clientId(),
+                client.queueMessages(),
+                mustStayOffline && disconnectedAt != null
+                        ? Math.max(0, Duration.between(disconnectedAt, now).toMillis())
+                        : -1);
+    }
+}

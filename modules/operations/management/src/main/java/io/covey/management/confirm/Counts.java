@@ -1,0 +1,47 @@
+package io.covey.management.confirm;
+
+import io.covey.auth.hash.Digest;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Numbers by kind, as in {@link Effect#counts}, and optionally a digest of the names that were counted. */
+public final class Counts {
+
+    private final Map<String, Long> byKind = new LinkedHashMap<>();
+    private long names;
+
+    /** Creates counts that list these kinds, even if they stay 0. */
+    public Counts(List<String> kinds) {
+        kinds.forEach(kind -> byKind.put(kind, 0L));
+    }
+
+    public void add(String kind, long count) {
+        byKind.merge(kind, count, Long::sum);
+    }
+
+    public long get(String kind) {
+        return byKind.getOrDefault(kind, 0L);
+    }
+
+    /** Adds a name to the digest, so that a confirmation holds only for exactly the same names, in any order. */
+    public void bind(String name) {
+        names += hash(name);
+    }
+
+    long names() {
+        return names;
+    }
+
+    public Map<String, Long> toMap() {
+        return new LinkedHashMap<>(byKind);
+    }
+
+    /** Returns a hash that is the same on every node. */
+    public static long hash(String text) {
+        return ByteBuffer.wrap(Digest.of("SHA-256", text.getBytes(StandardCharsets.UTF_8)))
+                .getLong();
+    }
+}
