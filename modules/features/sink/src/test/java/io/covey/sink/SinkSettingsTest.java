@@ -45,7 +45,7 @@ class SinkSettingsTest {
             topics=a;type=republish                            | sinks.s.topic: '' (from default) is not allowed; expected a Topic Name
             topics=a;type=republish;topic=b/+                  | expected a Topic Name
             topics=a;type=republish;topic=$SYS/${clientid}     | expected a topic that does not start with $
-            topics=a;type=republish;topic=b;payload=${open     | sinks.s.payload: '${open' (from --set) is invalid: line 1
+            topics=a;type=republish;topic=b;payload=${open     | sinks.s.payload: '****' (from --set) is invalid: line 1
             """)
     void anInvalidSinkNamesItsKey(String keys, String message) {
         assertThatThrownBy(() -> read("s", keys))

@@ -106,7 +106,9 @@ final class RevocationList {
     }
 
     boolean isOlderThan(RevocationList other) {
-        return list.getThisUpdate().before(other.list.getThisUpdate());
+        return list.getThisUpdate()
+                .toInstant()
+                .isBefore(other.list.getThisUpdate().toInstant());
     }
 
     boolean isSignedBy(X509Certificate ca) {

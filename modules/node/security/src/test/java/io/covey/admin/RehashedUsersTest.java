@@ -97,7 +97,8 @@ class RehashedUsersTest implements Administration.Node {
     }
 
     private UserImportPlan apply(Administration node, UserFile file) {
-        partition.nowMillis++;
+        long later = partition.nowMillis + 1; // each record gets its own version
+        partition.nowMillis = later;
         UserImportPlan applied = node.change(() -> {
                     UserImportPlan plan = node.users().planImport(file, name -> false);
                     plan.apply();

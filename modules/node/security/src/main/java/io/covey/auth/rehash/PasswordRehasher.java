@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
@@ -41,7 +42,7 @@ public final class PasswordRehasher implements AutoCloseable {
     private final CachedComparisons comparisons;
     private final ObjIntConsumer<Outcome> counter;
     private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
-            1, AuthThreadPool.named("covey-rehash"), new ScheduledThreadPoolExecutor.DiscardPolicy());
+            1, AuthThreadPool.named("covey-rehash"), new ThreadPoolExecutor.DiscardPolicy());
     private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();
     private final Semaphore freeBytes = new Semaphore(QUEUE_BYTES_MAX);
     private final LongAdder offers = new LongAdder();

@@ -9,6 +9,7 @@ import java.security.KeyPairGenerator;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Date;
 import java.util.LinkedHashMap;
@@ -36,7 +37,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A client certificate, its CAs and their revocation lists, which a test modifies before they are signed. */
 final class GeneratedPki {
-    static final Instant NOW = Instant.now();
     static final List<KeyPair> KEYS =
             Stream.generate(GeneratedPki::newKeys).limit(5).toList();
     static final KeyPair UNRELATED_KEYS = KEYS.get(4);
@@ -54,7 +54,7 @@ final class GeneratedPki {
     }
 
     static Instant days(int days) {
-        return NOW.plus(Duration.ofDays(days));
+        return Instant.now().truncatedTo(ChronoUnit.HOURS).plus(Duration.ofDays(days));
     }
 
     Certificate client() {

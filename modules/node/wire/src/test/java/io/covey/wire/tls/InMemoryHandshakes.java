@@ -80,7 +80,7 @@ final class InMemoryHandshakes {
             server.writeOutbound(Unpooled.wrappedBuffer(new byte[1]));
             transfer(server, device);
         }
-        device.close();
+        var unused = device.close(); // sends close_notify, without which a session is not resumable
         transfer(device, server);
         server.finishAndReleaseAll();
         device.finishAndReleaseAll();
