@@ -98,7 +98,8 @@ class SinksTest {
         connect(node, "late").subscribe("in/#", 1).receive("in/again", "{\"to\":\"again\",\"t\":[81]}");
 
         connect(node, "pump/commands").publish("in/first", "{\"t\":0}", 1);
-        awaitLog(node, "the value of ${clientid} contains /");
+        awaitLog(node, "dead-letter queue; sink=ping");
+        assertThat(node.get("/api/v1/sinks/ping/dead-letters")).contains("the value of ${clientid} contains /");
 
         open(node, new ConnectBytes(Mqtt.V5, "mortal").will("in/will", "{\"t\":0}", 0, false), 0)
                 .drop();
