@@ -9,6 +9,7 @@ step_install() {
   documented 'helm test mqtt --namespace mqtt'
   documented 'kubectl -n mqtt exec mqtt-covey-0 -- covey health ready'
   documented 'kubectl -n mqtt exec mqtt-covey-0 -- covey sessions'
+  documented 'kubectl -n mqtt exec mqtt-covey-0 -- covey dashboard'
   start_load
 }
 
@@ -253,7 +254,7 @@ step_upgrade() {
   before=$(encryption)
   upgrade --set image.tag="$TAG"
   await_rollout
-  expect_encryption "$before"
+  expect_encryption "${before/disabled/permissive}"
 }
 
 render() { # CHART TAG: with the values of a release that knows nothing of cluster secrets

@@ -234,7 +234,8 @@ class SingleSignOnTest {
 
         browser.awaitText("nina@example.org has no role");
         assertThat(cookies()).doesNotContain("covey_session");
-        assertThat(cluster.node(0).get("/api/v1/nodes")).contains("credentials are required");
+        assertThat(cluster.node(0).getWithoutCredentials("/api/v1/nodes").body())
+                .contains("credentials are required");
         assertThat(send("GET", dashboard() + "auth/callback?code=c&state=of-another-browser", "", "Accept", "text/html")
                         .body())
                 .contains("has not started the sign-in");
