@@ -3,16 +3,28 @@
 #   scripts/compose up                            builds Covey's image, and starts all services
 #   COMPOSE_PROFILES= scripts/compose up          only the brokers, which need no other image
 #
-# Ports are published on 127.0.0.1 only, and clients need no credentials. To allow authenticated clients from your
-# network:
+# Ports are published on 127.0.0.1 only, and clients need no credentials. On any other address, clients must
+# authenticate as the user `covey`:
 #
-#   COVEY_PUBLISH=0.0.0.0 COVEY_ANONYMOUS=false COVEY_USERS=/run/covey/passwords scripts/compose up
+#   COVEY_PUBLISH=0.0.0.0 scripts/compose up
 #   scripts/compose exec broker1 cat /run/covey/password       the password of `covey`, also valid on the management ports
 #
 # Works with docker compose 2 and docker-compose 1.29. The file .env sets the default of COMPOSE_PROFILES.
 
 x-broker: &broker
   image: ${COVEY_IMAGE:-covey:0.5.0}
+  # The default of authentication depends on the published address, which Compose 1.29 cannot express in a variable.
+  entrypoint: [sh, -euc]
+  command:
+    - |
+      case $$PUBLISH in
+        127.* | ::1 | "[::1]") anonymous=true ;;
+        *) anonymous=false ;;
+      esac
+      anonymous=$${ANONYMOUS:-$$anonymous}
+      [ "$$anonymous" = true ] || USERS=$${USERS:-/run/covey/passwords}
+      export COVEY_AUTH__ALLOW_ANONYMOUS="$$anonymous" COVEY_AUTH__PASSWORD_FILE="$$USERS"
+      exec covey start --config /etc/covey/covey.yaml
   # Least privilege: a broker writes only to its volume and to /tmp.
   read_only: true
   tmpfs:
@@ -30,8 +42,9 @@ x-broker: &broker
   stop_grace_period: 5m
 
 x-environment: &environment
-  COVEY_AUTH__ALLOW_ANONYMOUS: ${COVEY_ANONYMOUS:-true}
-  COVEY_AUTH__PASSWORD_FILE: ${COVEY_USERS:-}
+  PUBLISH: ${COVEY_PUBLISH:-127.0.0.1}
+  ANONYMOUS: ${COVEY_ANONYMOUS:-}
+  USERS: ${COVEY_USERS:-}
   COVEY_MANAGEMENT__USERS_FILE: /run/covey/passwords
   COVEY_CLUSTER__SECRET_FILE: /run/covey/cluster
   COVEY_NODE_STOP_TIMEOUT: 5m

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.covey.it.manual.Page;
 import io.covey.it.manual.Terminal;
 import io.covey.testkit.LoopbackPorts;
+import io.vertx.core.json.Json;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -13,7 +15,9 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,6 +27,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /**
  * docker-compose.yml, with the docker-compose that is installed here; HAProxy and Prometheus come from this machine's packages instead of a registry.
@@ -49,6 +55,32 @@ class ComposeTest {
         assertThat(compose(Map.of(), "config"))
                 .contains("127.0.0.1:1883:1883", "GF_SECURITY_ADMIN_PASSWORD__FILE: /run/covey/grafana")
                 .doesNotContain("0.0.0.0");
+    }
+
+    @Test
+    void aBrokerOnANetworkAddressRequiresAPassword(@TempDir Path bin) throws Exception {
+        ExternalTools.require("docker-compose");
+        Path covey = Files.writeString(
+                bin.resolve("covey"), "#!/bin/sh\necho \"$COVEY_AUTH__ALLOW_ANONYMOUS:$COVEY_AUTH__PASSWORD_FILE\"");
+        Files.setPosixFilePermissions(covey, PosixFilePermissions.fromString("rwx------"));
+
+        assertThat(authentication(bin, Map.of())).isEqualTo("true:");
+        assertThat(authentication(bin, Map.of("COVEY_PUBLISH", "0.0.0.0"))).isEqualTo("false:/run/covey/passwords");
+        assertThat(authentication(bin, Map.of("COVEY_PUBLISH", "192.0.2.1", "COVEY_USERS", "/data/users")))
+                .isEqualTo("false:/data/users");
+    }
+
+    /** Runs a broker's command as Compose resolves it, with a program that prints its authentication settings. */
+    private String authentication(Path bin, Map<String, String> variables) throws Exception {
+        JsonObject broker = new JsonObject(Json.encode(
+                        new Load(LoadSettings.builder().build()).loadFromString(compose(variables, "config"))))
+                .getJsonObject("services")
+                .getJsonObject("broker1");
+        Map<String, String> environment = new HashMap<>(Map.of("PATH", bin + ":" + System.getenv("PATH")));
+        broker.getJsonObject("environment")
+                .forEach(variable -> environment.put(variable.getKey(), String.valueOf(variable.getValue())));
+        String script = broker.getJsonArray("command").getString(0).replace("$$", "$");
+        return run(environment, "sh", "-euc", script).strip();
     }
 
     @Test
