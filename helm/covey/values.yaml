@@ -82,7 +82,7 @@ clusterSecret:
   required: ""
 
 # Encryption of all traffic between nodes: disabled, permissive or required. Empty means required for a new
-# installation, the current setting for an upgrade, and permissive when rendering without cluster access.
+# installation and for a release that requires it. Otherwise it means permissive, which encrypts whenever both nodes can.
 clusterEncryption: ""
 
 # The newest format version that the cluster may write. Set 13 in the upgrade from Covey 0.4, or 12 from 0.3, to keep a
@@ -150,7 +150,7 @@ backup:
   # existingSecret has AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and any variables of rclone, such as RCLONE_S3_PROVIDER;
   # empty uses workload identity, for which a restore needs an existing ServiceAccount. endpoint (a URL) and region
   # override the Secret's; without an endpoint, the provider is AWS. encrypt needs RCLONE_CRYPT_PASSWORD in the Secret.
-  s3: {path: "", endpoint: "", region: "", existingSecret: "", encrypt: false, image: "rclone/rclone:1.73.3"}
+  s3: {path: "", endpoint: "", region: "", existingSecret: "", encrypt: true, image: "rclone/rclone:1.73.3"}
   # A Secret whose key `credentials` has an operate token or USER:PASSWORD. If empty, a token is generated, which needs
   # cluster access and an empty management.tokensSecret.
   credentialsSecret: ""

@@ -71,8 +71,9 @@ config:
     orders: {servers: "$OUTSIDE:9092", topics: orders, topic: "commands/\${key}"}
 YAML
   local ENDPOINT=http://$OUTSIDE:8333
+  documented 'echo "RCLONE_CRYPT_PASSWORD=$(openssl rand -hex 32 | rclone obscure -)" >>s3.env'
   documented 'kubectl -n mqtt create secret generic mqtt-s3 --from-env-file=s3.env'
-  upgrade --set backup.enabled=true,backup.s3.path=backups/mqtt,backup.s3.endpoint="$ENDPOINT",backup.s3.existingSecret=mqtt-s3 \
+  upgrade --set backup.enabled=true,backup.s3.path=backups/mqtt,backup.s3.endpoint="$ENDPOINT",backup.s3.existingSecret=mqtt-s3,backup.s3.encrypt=true \
     -f outside.yaml "${rclone[@]}"
   await_rollout
   weed_shell 's3.bucket.create -name backups' >&2

@@ -147,12 +147,6 @@ export COVEY_CLUSTER_ZONE="${zone:-${MACHINE_NAME:-}}"
 {{- end }}
 {{- if .State.secret.isToken }}
 [ ! -f /etc/covey/cluster-former/secret ] || export COVEY_CLUSTER__FORMER_SECRET_FILE=/etc/covey/cluster-former/secret
-{{- else if and (eq .State.encryption "permissive") (not .Values.clusterEncryption) }}
-secret=$(cat /etc/covey/cluster/secret)
-if [ "${#secret}" -lt 32 ]; then
-  echo "covey: traffic between nodes is not encrypted, because the cluster secret has fewer than 32 characters" >&2
-  export COVEY_CLUSTER_ENCRYPTION=disabled
-fi
 {{- end }}
 {{- if or .State.restores (and (not (and .State.rolledOut .State.running)) (get .State.installedFiles "start.sh" | contains "restored node")) }}
 # Without the restored node, the others would form an empty cluster. Once it has formed, any ready node will do.

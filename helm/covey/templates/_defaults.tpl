@@ -16,7 +16,7 @@ backup:
   schedule: "0 2 * * *"
   keep: 7
   maxAge: 30h
-  s3: {image: "rclone/rclone:1.73.3"}
+  s3: {encrypt: true, image: "rclone/rclone:1.73.3"}
   resources: {requests: {cpu: 100m, memory: 256Mi}, limits: {memory: 1Gi}}
 networkPolicy: {egress: {enabled: false}}
 scaleDownGuard: {enabled: false}

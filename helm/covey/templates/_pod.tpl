@@ -154,10 +154,10 @@ securityContext: {{ toJson .Values.securityContext }}
   "NODE_STOP_TIMEOUT" (and (not (hasKey .State.givenKeys "node.stop-timeout")) (min 86400 .Values.terminationGracePeriodSeconds))
   "CLUSTER__DRAIN_ON_STOP" (and .State.clustered .Values.drain.enabled .Values.drain.deadlineSeconds)
   "CLUSTER__SECRET_FILE" (and $secret "/etc/covey/cluster/secret")
-  "CLUSTER__SECRET_REQUIRED" (and $secret (toString .State.secret.isRequired))
+  "CLUSTER__SECRET_REQUIRED" (and .State.clustered (toString (and (not (empty $secret)) .State.secret.isRequired)))
   "CLUSTER__FORMER_SECRET_FILE" (and $secret .Values.clusterSecret.formerSecret "/etc/covey/cluster-former/secret")
   "CLUSTER__ENCRYPTION" (and (eq .State.encryption "required") "required")
-  "CLUSTER_ENCRYPTION" (and (eq .State.encryption "permissive") "permissive")
+  "CLUSTER_ENCRYPTION" (and .State.clustered (ne .State.encryption "required") .State.encryption)
   "MANAGEMENT__OIDC__CLIENT_SECRET_FILE" (and .Values.management.oidc.existingSecret "/etc/covey/management/oidc/client-secret")
   "JAVA_OPTS" .Values.javaOptions }}
 {{- if $value }}

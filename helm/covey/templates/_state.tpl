@@ -85,8 +85,8 @@ that had a count keeps it until the autoscaler owns it.
 {{ end }}
 {{ $isToken := eq $secret (print .State.name "-cluster-token") }}
 
-{{/* Running nodes may lack the secret. An early chart gave them none with auth.existingSecret and no cluster access. */}}
-{{ $required := and (not .State.running) (not (and $isToken .Values.auth.existingSecret)) }}
+{{/* Running nodes may lack the secret. */}}
+{{ $required := not .State.running }}
 {{ range dig "spec" "template" "spec" "containers" list .State.installed }}{{ range .env }}
 {{ if eq .name "COVEY_CLUSTER__SECRET_REQUIRED" }}{{ $required = or $required (eq .value "true") $.State.rolledOut }}{{ end }}
 {{ end }}{{ end }}
@@ -98,9 +98,8 @@ that had a count keeps it until the autoscaler owns it.
 
 {{/* The ConfigMap has the mode, because the StatefulSet is deleted when volumes grow. Only permissive fits unseen nodes. */}}
 {{ $mode := "required" }}
-{{ with .State.installedFiles }}{{ $mode = default "disabled" .encryption }}{{ end }}
+{{ with .State.installedFiles }}{{ $mode = ternary "required" "permissive" (eq (toString .encryption) "required") }}{{ end }}
 {{ if and (eq $mode "required") (not (and .State.seesCluster $required)) }}{{ $mode = "permissive" }}{{ end }}
-{{ if $isShort }}{{ $mode = "disabled" }}{{ end }}
 {{ $_ := set .State "encryption" (ternary "disabled" (default $mode .Values.clusterEncryption) (not $secret)) }}
 {{ $_ := set .State "secret" (dict "name" $secret "isToken" $isToken "isRequired" $required "isShort" $isShort) }}
 {{- end }}

@@ -105,8 +105,8 @@ scaleDownGuard.enabled: needs Kubernetes 1.30 or newer, but this is 1.{{ $.State
 zone.lookupNodes: needs cluster access, which this rendering does not have; set it to false
 {{- else if and $encrypts (not .clusterSecret.enabled) }}
 clusterEncryption: {{ .clusterEncryption }} needs the cluster secret; set clusterSecret.enabled=true
-{{- else if and $encrypts $.State.secret.isShort }}
-clusterEncryption: {{ .clusterEncryption }} needs a cluster secret of at least 32 characters; rotate the one in {{ $.State.secret.name }}
+{{- else if and (ne $.State.encryption "disabled") $.State.secret.isShort }}
+clusterEncryption: {{ $.State.encryption }} needs a cluster secret of at least 32 characters; name a longer one in clusterSecret.existingSecret, and set clusterSecret.formerSecret={{ $.State.secret.name }} if nodes are running
 {{- else if and (eq $.State.encryption "required") (not $.State.secret.isRequired) }}
 clusterEncryption: required needs clusterSecret.required=true; if nodes are running, first roll out clusterEncryption=permissive
 {{- end }}
@@ -116,6 +116,11 @@ clusterEncryption: required needs clusterSecret.required=true; if nodes are runn
 {{- define "covey.backupError" }}
 {{- $backup := .Values.backup }}
 {{- $tokens := .Values.management.tokensSecret }}
+{{- /* The chart never generates this key, because it would be lost together with the Kubernetes cluster. */}}
+{{- $lacksKey := not $backup.s3.existingSecret }}
+{{- with $backup.s3.existingSecret }}{{ with lookup "v1" "Secret" $.Release.Namespace . }}
+{{- $lacksKey = not (dig "data" "RCLONE_CRYPT_PASSWORD" "" .) }}
+{{- end }}{{ end }}
 {{- if and (or $backup.enabled .State.restores) (not (or $backup.volume $backup.s3.path)) }}
 backup.volume: missing; expected a volume such as {persistentVolumeClaim: {claimName: backups}}, or backup.s3.path
 {{- else if and $backup.enabled $backup.credentialsSecret (not (or .Values.management.usersSecret $tokens)) }}
@@ -126,8 +131,8 @@ backup.credentialsSecret: missing; the chart generates a token only with cluster
 backup.restore: needs cluster access; use helm install, or restore manually as in docs/guides/deploy/kubernetes-gitops.md
 {{- else if and .State.restores (not .Values.persistence.enabled) }}
 backup.restore: requires persistence.enabled
-{{- else if and $backup.s3.encrypt (not (and $backup.s3.path $backup.s3.existingSecret)) }}
-backup.s3.encrypt: requires backup.s3.path, and backup.s3.existingSecret with the key RCLONE_CRYPT_PASSWORD
+{{- else if and (or $backup.enabled .State.restores) $backup.s3.path $backup.s3.encrypt $lacksKey }}
+backup.s3.encrypt: requires backup.s3.existingSecret with the key RCLONE_CRYPT_PASSWORD, from `openssl rand -hex 32 | rclone obscure -`; keep a copy outside Kubernetes, because no backup file can be restored without it. For unencrypted files, set backup.s3.encrypt=false
 {{- else if and $backup.promote $backup.drill }}
 backup.promote: cannot be combined with backup.drill; set backup.promote=false for a drill, or set backup.drill=false to promote it
 {{- else if and .State.failedRestore (not $backup.restore) }}

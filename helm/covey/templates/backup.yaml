@@ -67,7 +67,7 @@ spec:
 {{- $name := .State.name }}
 {{- $backup := .Values.backup }}
 {{- $s3 := $backup.s3 }}
-{{- $location := or (and $s3.encrypt ":crypt:") (and $s3.path (print ":s3:" $s3.path)) "/backups" }}
+{{- $location := or (and $s3.path $s3.encrypt ":crypt:") (and $s3.path (print ":s3:" $s3.path)) "/backups" }}
 {{- $store := printf "--prefix %s --store %s" $name $location }}
 {{- $labels := set (include "covey.labels" . | fromYaml) "app.kubernetes.io/component" $task }}
 metadata:
@@ -179,7 +179,7 @@ export RCLONE_S3_PROVIDER="${RCLONE_S3_PROVIDER:-$provider}"
 export RCLONE_S3_ENV_AUTH="${RCLONE_S3_ENV_AUTH:-true}" RCLONE_S3_NO_CHECK_BUCKET="${RCLONE_S3_NO_CHECK_BUCKET:-true}"
 {{- if .encrypt }}
 if [ -z "${RCLONE_CRYPT_PASSWORD:-}" ]; then
-  echo "covey: backup.s3.encrypt needs the key RCLONE_CRYPT_PASSWORD in the Secret {{ .existingSecret }}" && exit 2
+  echo "covey: backup.s3.encrypt needs the key RCLONE_CRYPT_PASSWORD in the Secret {{ .existingSecret }}; for unencrypted files, set it to false" && exit 2
 fi
 export RCLONE_CRYPT_REMOTE=:s3:{{ .path }} RCLONE_CRYPT_FILENAME_ENCRYPTION="${RCLONE_CRYPT_FILENAME_ENCRYPTION:-off}"
 {{- else }}

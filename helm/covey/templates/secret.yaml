@@ -45,7 +45,7 @@ kind: ServiceAccount-cluster-token
 automountServiceAccountToken: false
 ---
 {{- if not .State.secret.isRequired }}
-# WARNING: nodes without the secret are still accepted. After this rollout, set clusterSecret.required=true.
+# WARNING: nodes without the secret are still accepted. After this rollout, remove clusterSecret.required=false.
 {{- end }}
 apiVersion: v1
 kind: Secret-cluster-token

@@ -105,6 +105,13 @@ containers:
           *) echo "covey: the running pods were not checked, because this image is older than the chart" ;;
           {{- end }}
         esac
+        {{- $s3 := .Values.backup.s3 }}
+        {{- $needsKey := and .Values.backup.enabled $s3.path $s3.encrypt }}
+        {{- if $needsKey }}
+        if [ -n "$(ls /etc/covey/s3 2>/dev/null)" ] && [ ! -s /etc/covey/s3/RCLONE_CRYPT_PASSWORD ]; then
+          echo "covey: backup.s3.encrypt needs the key RCLONE_CRYPT_PASSWORD in the Secret {{ $s3.existingSecret }}; for unencrypted files, set it to false" && exit 2
+        fi
+        {{- end }}
         {{- if not $fileOnly }}
         missing=
         {{- range $secrets }}{{ if not .secret.optional }}
@@ -128,6 +135,9 @@ containers:
       - {name: chart-files, mountPath: /etc/covey/chart/files, readOnly: true}
       - {name: kubernetes-api, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true}
       - {name: tmp, mountPath: /tmp}
+      {{- if $needsKey }}
+      - {name: s3, mountPath: /etc/covey/s3, readOnly: true}
+      {{- end }}
       {{- range $secrets }}
       - {name: {{ .name }}, mountPath: {{ .path }}, readOnly: true}
       {{- end }}
@@ -136,6 +146,9 @@ volumes:
   - {name: chart-files, configMap: {name: {{ .State.name }}-check-files, optional: true}}
   {{- include "covey.apiVolume" 600 }}
   - {name: tmp, emptyDir: {}}
+  {{- if $needsKey }}
+  - {name: s3, secret: {secretName: {{ $s3.existingSecret }}, optional: true, defaultMode: 288}}
+  {{- end }}
   {{- range $secrets }}
   {{- $source := dict "optional" true }}
   {{- if and (eq .name "secret-files") $.Values.secretFiles.values }}

@@ -134,7 +134,7 @@ class BackupJobsTest {
 
         Manifests manifests = Chart.renderWithHooks(values);
 
-        assertThat(restoreScript(values)).contains("--store :s3:b/p ", " --drill ");
+        assertThat(restoreScript(values)).contains("--store :crypt: ", " --drill ");
         assertThat(manifests.variable("COVEY_NODE__DRILL")).isEqualTo("true");
         assertThat(manifests.toString())
                 .doesNotContain(
@@ -173,30 +173,35 @@ class BackupJobsTest {
         Map<String, String> secret =
                 Map.of("RCLONE_S3_PROVIDER", "Ceph", "RCLONE_S3_ENDPOINT", "http://a", "RCLONE_S3_REGION", "north");
 
-        assertThat(restoreFromS3(directory, "", secret).output().lines())
+        assertThat(restoreFromS3(directory, "encrypt: false", secret).output().lines())
                 .contains("RCLONE_S3_PROVIDER=Ceph", "RCLONE_S3_ENDPOINT=http://a", "RCLONE_S3_REGION=north");
-        assertThat(restoreFromS3(directory, "endpoint: 'http://b', region: south", secret)
+        assertThat(restoreFromS3(directory, "encrypt: false, endpoint: 'http://b', region: south", secret)
                         .output()
                         .lines())
                 .contains("RCLONE_S3_PROVIDER=Ceph", "RCLONE_S3_ENDPOINT=http://b", "RCLONE_S3_REGION=south");
-        assertThat(restoreFromS3(directory, "", Map.of("RCLONE_S3_ENDPOINT", "http://a"))
+        assertThat(restoreFromS3(directory, "encrypt: false", Map.of("RCLONE_S3_ENDPOINT", "http://a"))
                         .output()
                         .lines())
                 .contains("RCLONE_S3_PROVIDER=Other");
-        assertThat(restoreFromS3(directory, "", Map.of()).output().lines())
+        assertThat(restoreFromS3(directory, "encrypt: false", Map.of()).output().lines())
                 .contains("RCLONE_S3_PROVIDER=AWS", "RCLONE_S3_ENV_AUTH=true", "RCLONE_S3_NO_CHECK_BUCKET=true");
     }
 
     @Test
     void encryptionNeverFallsBackToPlaintext(@TempDir Path directory) throws Exception {
-        assertThat(restoreFromS3(directory, "encrypt: true", Map.of("RCLONE_CRYPT_PASSWORD", "x"))
+        assertThat(restoreFromS3(directory, "", Map.of("RCLONE_CRYPT_PASSWORD", "x"))
                         .output())
                 .contains("--store :crypt: ", "RCLONE_CRYPT_REMOTE=:s3:b/p\n");
-        assertThat(restoreFromS3(directory, "encrypt: true", Map.of()))
-                .isEqualTo(new PodShell.Outcome(
-                        2, "covey: backup.s3.encrypt needs the key RCLONE_CRYPT_PASSWORD in the Secret s3\n"));
-        assertThat(Chart.refusal("backup: {enabled: true, s3: {encrypt: true}, " + VOLUME + "}"))
-                .contains("backup.s3.encrypt: requires backup.s3.path");
+        assertThat(restoreFromS3(directory, "", Map.of()))
+                .isEqualTo(
+                        new PodShell.Outcome(
+                                2,
+                                "covey: backup.s3.encrypt needs the key RCLONE_CRYPT_PASSWORD in the Secret s3; for unencrypted files, set it to false\n"));
+        assertThat(Chart.refusal("backup: {enabled: true, s3: {path: b/p}}"))
+                .contains("RCLONE_CRYPT_PASSWORD", "outside Kubernetes");
+        FakeCluster.install(Manifests.parse("{apiVersion: v1, kind: Secret, metadata: {name: s3}, data: {A: eA==}}"));
+        assertThat(Chart.refusal("backup: {enabled: true, s3: {path: b/p, existingSecret: s3}}"))
+                .contains("RCLONE_CRYPT_PASSWORD");
     }
 
     @Test

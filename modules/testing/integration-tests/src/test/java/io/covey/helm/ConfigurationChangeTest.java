@@ -211,11 +211,13 @@ class ConfigurationChangeTest {
     @Test
     void onlyAnImageOfThisChartComparesPodsAndUploadsBackups() throws IOException, InterruptedException {
         PodShell pod = new PodShell(root);
-        String script = checkScript("backup: {enabled: true, s3: {path: b/p}}");
+        String script = checkScript("backup: {enabled: true, s3: {path: b/p, existingSecret: s3}}");
         String toVolume = checkScript("backup: {enabled: true, volume: {emptyDir: {}}}");
 
         assertThat(pod.run(script, COVEY, Map.of()).status()).isZero();
         assertThat(pod.run(script, "echo --file-only", Map.of()).status()).isEqualTo(2);
+        pod.write("etc/covey/s3/AWS_ACCESS_KEY_ID", "x");
+        assertThat(pod.run(script, COVEY, Map.of()).output()).contains("needs the key RCLONE_CRYPT_PASSWORD");
         assertThat(pod.run(toVolume, "echo --file-only", Map.of()).status()).isZero();
         assertThat(pod.run(checkScript("{}"), "echo --file-only", Map.of()).output())
                 .contains("pods were not checked");

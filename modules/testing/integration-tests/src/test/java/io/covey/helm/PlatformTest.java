@@ -19,8 +19,8 @@ class PlatformTest {
         String page = Chart.text("README.md");
         int start = page.indexOf("merge:\n");
 
-        Manifests manifests = Chart.renderWithHooks(
-                page.substring(start, page.indexOf("```", start)) + "backup: {enabled: true, s3: {path: bucket}}");
+        Manifests manifests = Chart.renderWithHooks(page.substring(start, page.indexOf("```", start))
+                + "backup: {enabled: true, s3: {path: bucket, existingSecret: s3}}");
 
         assertThat(ManifestCheck.faults(manifests)).isEmpty();
         assertThat(manifests.container()).containsEntry("workingDir", "/tmp").containsKey("image");

@@ -161,7 +161,7 @@ class UpgradeTest {
         Manifests optional = Chart.render("clusterSecret: {required: false}");
         optional.statefulSet().put("status", Map.of("currentRevision", "b", "updateRevision", "b", "readyReplicas", 3));
         FakeCluster.install(optional);
-        assertThat(required(Chart.render("clusterSecret: {enabled: false}"))).isEqualTo("none");
+        assertThat(required(Chart.render("clusterSecret: {enabled: false}"))).isEqualTo("false");
     }
 
     @Test

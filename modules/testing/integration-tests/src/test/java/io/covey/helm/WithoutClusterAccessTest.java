@@ -60,22 +60,14 @@ class WithoutClusterAccessTest {
     }
 
     @Test
-    void nodesThatMayHaveNoSecretAreAcceptedUntilTheOperatorRequiresIt() {
-        assertThat(Chart.render(USERS).variable(REQUIRED)).isEqualTo("false");
-        assertThat(Chart.render(USERS + "\nclusterSecret: {required: true}").variable(REQUIRED))
-                .isEqualTo("true");
-    }
-
-    @Test
-    void encryptionIsPermissiveUnlessTheSecretIsTooShort(@TempDir Path directory) throws Exception {
-        PodShell pod = new PodShell(directory);
-        Manifests manifests = Chart.render("clusterSecret: {existingSecret: nodes}");
+    void theSecretIsRequiredAndTrafficIsEncryptedUnlessTheValuesSayOtherwise() {
+        Manifests manifests = Chart.render(USERS);
+        assertThat(manifests.variable(REQUIRED)).isEqualTo("true");
         assertThat(manifests.variable("COVEY_CLUSTER_ENCRYPTION")).isEqualTo("permissive");
 
-        pod.write("etc/covey/cluster/secret", "x".repeat(32));
-        assertThat(pod.start(manifests, Map.of())).doesNotContain("ENCRYPTION");
-        pod.write("etc/covey/cluster/secret", "x".repeat(31) + "\n");
-        assertThat(pod.start(manifests, Map.of())).contains("COVEY_CLUSTER_ENCRYPTION=disabled\n", "is not encrypted");
+        Manifests open = Chart.render(USERS + "\nclusterSecret: {enabled: false}");
+        assertThat(open.variable(REQUIRED)).isEqualTo("false");
+        assertThat(open.variable("COVEY_CLUSTER_ENCRYPTION")).isEqualTo("disabled");
     }
 
     @Test

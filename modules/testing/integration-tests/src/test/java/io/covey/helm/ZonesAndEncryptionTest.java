@@ -63,11 +63,11 @@ class ZonesAndEncryptionTest {
     }
 
     @Test
-    void releaseOfAnEarlierChartGetsEncryptionOnlyInTwoExplicitSteps() {
+    void releaseOfAnEarlierChartBecomesPermissiveBeforeItCanRequireEncryption() {
         Manifests earlier = Chart.render("clusterEncryption: disabled");
         Manifests.map(earlier.get("ConfigMap", Chart.NAME).get("data")).remove("encryption");
         FakeCluster.install(earlier);
-        assertThat(Chart.render("{}").variable(ENCRYPTION)).isEmpty();
+        assertThat(Chart.render("{}").variable("COVEY_CLUSTER_ENCRYPTION")).isEqualTo("permissive");
         assertThat(Chart.refusal("clusterEncryption: required"))
                 .contains("first roll out clusterEncryption=permissive");
 
@@ -93,13 +93,13 @@ class ZonesAndEncryptionTest {
     }
 
     @Test
-    void shortSecretOfTheOperatorStillInstalls() {
+    void shortSecretIsRejectedUnlessEncryptionIsDisabled() {
         FakeCluster.install(Manifests.parse(
                 "{apiVersion: v1, kind: Secret, metadata: {name: short}, data: {secret: MDEyMzQ1Njc4OWFiY2RlZg==}}"));
 
-        assertThat(Chart.render("clusterSecret: {existingSecret: short}").variable(ENCRYPTION))
-                .isEmpty();
-        assertThat(Chart.refusal("{clusterSecret: {existingSecret: short}, clusterEncryption: required}"))
-                .contains("at least 32 characters");
+        assertThat(Chart.render("{clusterSecret: {existingSecret: short}, clusterEncryption: disabled}")
+                        .variable("COVEY_CLUSTER_ENCRYPTION"))
+                .isEqualTo("disabled");
+        assertThat(Chart.refusal("clusterSecret: {existingSecret: short}")).contains("at least 32 characters");
     }
 }
