@@ -383,7 +383,7 @@ public record ClusterSettings(
 
     /** Returns whether the event bus uses TLS with certificates that derive from the secret, not the operator's. */
     public boolean derivesEventBusTls() {
-        return encryption == MemberEncryption.Mode.REQUIRED && tls == null;
+        return encryption != MemberEncryption.Mode.DISABLED && tls == null;
     }
 
     /** Returns how many members must be present to form the cluster for the first time. */

@@ -34,6 +34,14 @@ final class ConnectionRejection {
         return isRejected.get();
     }
 
+    /** Logs that a connection is accepted without encryption, although this node could encrypt it. */
+    void logPlaintext() {
+        log.log(
+                address,
+                "does not offer encryption, so traffic with it is plaintext; upgrade it, give it cluster.secret, and do"
+                        + " not set cluster.encryption=disabled there");
+    }
+
     void plaintextPeer() {
         encryptionMismatch("does not support encryption, but cluster.encryption is required on this node");
     }

@@ -19,7 +19,7 @@ public record MemberEncryption(Mode mode, @Nullable Supplier<SSLContext> context
     public enum Mode {
         /** All connections are plaintext. */
         DISABLED,
-        /** A connection uses TLS if the other member requires it. */
+        /** A connection uses TLS unless the other member cannot encrypt. */
         PERMISSIVE,
         /** All connections use TLS. */
         REQUIRED

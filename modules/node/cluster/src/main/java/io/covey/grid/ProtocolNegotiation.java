@@ -12,6 +12,7 @@ import com.hazelcast.internal.nio.Protocols;
 import com.hazelcast.internal.server.ServerConnection;
 import com.hazelcast.internal.server.ServerContext;
 import io.covey.grid.MemberEncryption.Mode;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -26,12 +27,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <table><caption>The response, by the mode of the accepting member</caption>
  * <tr><th>Request</th><th>disabled</th><th>permissive</th><th>required</th></tr>
- * <tr><td>{@code HZC}, from a disabled or permissive member</td><td>HZC</td><td>HZC</td><td>TLS</td></tr>
+ * <tr><td>{@code HZC}, from a disabled member</td><td>HZC</td><td>HZC</td><td>TLS</td></tr>
  * <tr><td>{@code TLS}, from a member that requires it</td><td>HZX</td><td>TLS</td><td>TLS</td></tr></table>
  *
- * <p>After {@code TLS} both start the handshake, and after {@code HZX} they disconnect. Earlier releases behave like
- * disabled members. Retrying a failed TLS connection in plaintext would not work, because Hazelcast expels a member
- * after a few failed connections.
+ * <p>After {@code TLS} both start the handshake, and after {@code HZX} they disconnect. A permissive member chooses
+ * its request by an {@link EncryptionProbe}. Retrying a failed TLS connection in plaintext would not work, because
+ * Hazelcast expels a member after a few failed connections.
  */
 final class ProtocolNegotiation {
     private static final String PLAINTEXT = Protocols.CLUSTER;
@@ -65,13 +66,30 @@ final class ProtocolNegotiation {
     }
 
     private void start() {
-        if (channel.isClientMode()) {
+        boolean probes = channel.isClientMode() && encryption.mode() == Mode.PERMISSIVE;
+        if (channel.isClientMode() && !probes) {
             encoder.protocol = encryption.mode() == Mode.REQUIRED ? TLS : PLAINTEXT;
         }
         channel.outboundPipeline().addLast(encoder);
         channel.inboundPipeline().addLast(new Decoder());
         if (encryption.mode() != Mode.DISABLED) {
             CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS).execute(this::closeIfIncomplete);
+        }
+        if (probes) {
+            Thread thread = new Thread(this::probe, "covey-encryption-probe");
+            thread.setDaemon(true);
+            thread.start();
+        }
+    }
+
+    private void probe() {
+        try {
+            int timeoutMillis = (int) TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS);
+            encoder.protocol =
+                    EncryptionProbe.supportsTls(channel.remoteSocketAddress(), timeoutMillis) ? TLS : PLAINTEXT;
+            channel.outboundPipeline().wakeup();
+        } catch (IOException unreachable) {
+            connection.close("cannot find out whether the other side supports encryption: " + unreachable, null);
         }
     }
 
@@ -129,6 +147,9 @@ final class ProtocolNegotiation {
                 channel.inboundPipeline().replace(decoder, started.decoder(), packetsIn);
                 encoder.next = new OutboundHandler<?, ?>[] {packetsOut, started.encoder()};
             } else {
+                if (encryption.mode() == Mode.PERMISSIVE) {
+                    rejection.logPlaintext();
+                }
                 channel.inboundPipeline().replace(decoder, packetsIn);
                 encoder.next = new OutboundHandler<?, ?>[] {packetsOut};
             }
@@ -146,15 +167,23 @@ final class ProtocolNegotiation {
         }
 
         @Override
-        public HandlerStatus onRead() throws SSLException {
+        public HandlerStatus onRead() throws IOException {
             if (hasDecided) {
                 return HandlerStatus.BLOCKED; // the connection is rejected and about to be closed
             }
             if (!src.hasRemaining()) {
                 hasDecided = true;
-                negotiate(StandardCharsets.ISO_8859_1.decode(src.flip()).toString(), this);
+                String received = StandardCharsets.ISO_8859_1.decode(src.flip()).toString();
+                negotiate(received.equals(PLAINTEXT) && isProbe() ? TLS : received, this);
             }
             return HandlerStatus.CLEAN;
+        }
+
+        /** Reads the additional byte of an {@link EncryptionProbe}, if it is there. Does not block. */
+        private boolean isProbe() throws IOException {
+            return !channel.isClientMode()
+                    && encryption.mode() != Mode.DISABLED
+                    && channel.socket().getChannel().read(ByteBuffer.allocate(1)) > 0;
         }
     }
 

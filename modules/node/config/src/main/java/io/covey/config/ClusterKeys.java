@@ -18,8 +18,8 @@ public final class ClusterKeys {
             .text("covey");
 
     public static final Key<Secret> SECRET = KEYS.define("cluster.secret")
-            .describe("shared secret that authenticates the nodes to each other, at least 16 characters;"
-                    + " empty: any host that can reach the cluster ports and knows the cluster name can join")
+            .describe("shared secret that authenticates the nodes to each other, at least 32 characters, or 16"
+                    + " without encryption; required unless cluster.host is a loopback address")
             .knownAs("node.cookie", "", "")
             .inVerneMq("distributed_cookie")
             .reloadableFromFile()
@@ -36,10 +36,9 @@ public final class ClusterKeys {
             .bool(true);
 
     public static final Key<String> ENCRYPTION = KEYS.define("cluster.encryption")
-            .describe("required: all traffic between nodes uses mutual TLS, with certificates derived from a"
-                    + " cluster.secret of at least 32 characters; permissive: only traffic with nodes that require"
-                    + " it, for switching in a rolling restart")
-            .choice("disabled", List.of("disabled", "permissive", "required"));
+            .describe("mutual TLS between nodes, with certificates derived from cluster.secret; permissive: with every"
+                    + " node that can encrypt; required: other nodes are refused")
+            .choice("permissive", List.of("disabled", "permissive", "required"));
 
     public static final Key<String> HOST = KEYS.define("cluster.host")
             .describe("address at which the other nodes reach this node")

@@ -99,6 +99,8 @@ final class ContainerCluster implements AutoCloseable {
                     "true",
                     "COVEY_CLUSTER__ENABLED",
                     "true",
+                    "COVEY_CLUSTER__SECRET",
+                    "a secret that is long enough for encryption",
                     "COVEY_CLUSTER__HOST",
                     name(i),
                     "COVEY_CLUSTER__MEMBERS",

@@ -55,6 +55,12 @@ final class Upgrade implements Callable<Integer> {
     @Option(names = "--set", paramLabel = "key=value", description = "a configuration key for all nodes")
     private List<String> assignments = new ArrayList<>();
 
+    @Option(
+            names = "--set-to",
+            paramLabel = "key=value",
+            description = "a configuration key for the nodes of TO only, which overrides --set")
+    private List<String> laterAssignments = new ArrayList<>();
+
     @Option(names = "--from", required = true, hidden = true)
     private String former = "";
 
@@ -176,6 +182,7 @@ final class Upgrade implements Callable<Integer> {
         all.addAll(assignments);
         if (current == Build.TO) {
             all.add(0, SoakGroup.SPREAD_EARLY);
+            all.addAll(laterAssignments);
             all.add("cluster.format-version=" + hold);
         }
         return all;

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries the frames of the node link over Hazelcast's connection while a rolling restart turns encryption on or off.
- * An event bus uses TLS for all its connections or for none, so a permissive node and one that requires encryption
- * cannot reach each other's. Their Hazelcast connection is encrypted. Lease renewals also use the tunnel while the
+ * An event bus uses TLS for all its connections or for none, so a node that encrypts and one that does not
+ * cannot reach each other's. Lease renewals also use the tunnel while the
  * event bus is congested. Thread-safe.
  */
 public final class FrameTunnel {

@@ -40,14 +40,13 @@ public final class TransportSecurity {
         if (settings.encryption() == MemberEncryption.Mode.REQUIRED) {
             LOG.info("all traffic between nodes is encrypted; protocol=TLSv1.3");
         } else if (settings.encryption() == MemberEncryption.Mode.PERMISSIVE) {
-            LOG.warn("traffic is encrypted only to nodes that require it; cluster.encryption=permissive;"
-                    + " set it to required once no node has it disabled");
+            LOG.info("traffic is encrypted with every node that can encrypt; protocol=TLSv1.3");
         }
     }
 
     private void deriveCredentials(ClusterSettings from) {
         ClusterSettings.Secret known = from.secret();
-        if (known != null && from.encryption() != MemberEncryption.Mode.DISABLED) {
+        if (known != null && settings.encryption() != MemberEncryption.Mode.DISABLED) {
             ClusterCredentials derived = ClusterCredentials.derive(from.clusterName(), known.text(), known.former());
             credentials = derived;
             context = derived.context();
@@ -103,7 +102,7 @@ public final class TransportSecurity {
         return new FrameAuthenticator(settings.derivesEventBusTls() ? null : secret);
     }
 
-    /** Enables TLS on the event bus if the operator has provided certificates or encryption is required. */
+    /** Enables TLS on the event bus if the operator has provided certificates or encryption is not disabled. */
     public synchronized void configure(EventBusOptions options) {
         ClusterSettings.EventBusTls tls = active.tls();
         ClusterCredentials derived = credentials;

@@ -119,6 +119,23 @@ class EncryptionTest {
         }
     }
 
+    @Test
+    void onlyANodeThatCanEncryptOffersTlsToTheProbeAndNoneCountsIt() throws IOException {
+        for (Mode mode : List.of(DISABLED, PERMISSIVE)) {
+            ClusterSettings settings = with(TestMember.settings(1, 1, 0).get(0), mode);
+            TestMember member = start(settings);
+            for (int i = 0; i < 100; i++) {
+                try (Socket probe = connect(settings.address().port(), "HZC?", new byte[0])) {
+                    assertThat(probe.getInputStream().readNBytes(3))
+                            .asString(US_ASCII)
+                            .isEqualTo(mode == DISABLED ? "HZC" : "TLS");
+                }
+            }
+            assertThat(Reason.values())
+                    .allMatch(reason -> member.node.refusedMembers().countOf(reason) == 0);
+        }
+    }
+
     /** The permissive node accepts the connection of one node that requires TLS, and connects to another. */
     @Tag("faults")
     @Test
@@ -143,7 +160,7 @@ class EncryptionTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"DISABLED", "REQUIRED"})
+    @EnumSource(names = {"DISABLED", "PERMISSIVE", "REQUIRED"})
     @Tag("faults")
     void theSecretRotatesWithoutARestart(Mode mode) {
         List<ClusterSettings> settings = TestMember.settings(3, 1, 0);

@@ -26,6 +26,10 @@ public final class ClusterReader {
     /** With encryption, any host that reaches a cluster port gets a certificate to test guesses against. */
     private static final int ENCRYPTION_SECRET_LENGTH_MIN = 32;
 
+    /** Other names are not resolved, so that {@code covey check} gives the same result on every machine. */
+    private static final Pattern LOOPBACK =
+            Pattern.compile("(?i)localhost|127(\\.\\d{1,3}){3}|\\[?(::|(0{1,4}:){7})0{0,3}1]?");
+
     private static final Pattern ZONE = Pattern.compile("[\\p{L}\\p{N}._:/-]{0,253}");
 
     private static final Pattern MEMBER =
@@ -97,8 +101,28 @@ public final class ClusterReader {
         MemberEncryption.Mode mode = MemberEncryption.Mode.valueOf(value.toUpperCase(Locale.ROOT));
         String setting = ClusterKeys.ENCRYPTION + ": '" + value + "' (from "
                 + configuration.source(ClusterKeys.ENCRYPTION) + ")";
-        if (mode != MemberEncryption.Mode.DISABLED
-                && configuration.text(ClusterKeys.SECRET).length() < ENCRYPTION_SECRET_LENGTH_MIN) {
+        int length = configuration.text(ClusterKeys.SECRET).length();
+        boolean isOnNetwork =
+                !LOOPBACK.matcher(configuration.get(ClusterKeys.HOST)).matches();
+        boolean isWaived = mode == MemberEncryption.Mode.DISABLED && !configuration.get(ClusterKeys.SECRET_REQUIRED);
+        if (length == 0 && isOnNetwork && !isWaived) {
+            throw new ConfigurationException("cluster.secret: missing while cluster.host is the network address "
+                    + configuration.get(ClusterKeys.HOST) + " (from " + configuration.source(ClusterKeys.HOST)
+                    + "), so any host could join and read all data; set the same secret from `openssl rand -hex 32` on"
+                    + " every node. If nodes without a secret are running, also set cluster.secret-required=false for"
+                    + " this rolling restart, and remove it in a second one (docs/guides/secure/cluster-security.md)");
+        }
+        if (mode == MemberEncryption.Mode.PERMISSIVE && length < ENCRYPTION_SECRET_LENGTH_MIN) {
+            if (!isOnNetwork) {
+                return MemberEncryption.Mode.DISABLED;
+            }
+            throw new ConfigurationException("cluster.secret: the value (from "
+                    + configuration.source(ClusterKeys.SECRET)
+                    + ") is too short to encrypt the traffic between nodes; expected " + ENCRYPTION_SECRET_LENGTH_MIN
+                    + " characters or more, such as those of `openssl rand -hex 32`. If nodes with this secret are"
+                    + " running, keep it in cluster.former-secret until all have the new one");
+        }
+        if (mode == MemberEncryption.Mode.REQUIRED && length < ENCRYPTION_SECRET_LENGTH_MIN) {
             throw new ConfigurationException(setting + " needs a cluster.secret of " + ENCRYPTION_SECRET_LENGTH_MIN
                     + " characters or more, such as those of `openssl rand -hex 32`");
         }

@@ -105,6 +105,36 @@ class ClusterReaderTest {
     }
 
     @Test
+    void aClusterOnANetworkAddressNeedsALongSecretAndEncrypts() {
+        for (String host : List.of("192.0.2.1", "node1.example", "127.0.0.1.example", "2001:db8::1")) {
+            List<String> assignments = new ArrayList<>(CLUSTER);
+            assignments.add("cluster.host=" + host);
+            assertThatThrownBy(() -> settings(assignments))
+                    .hasMessageStartingWith("cluster.secret: missing")
+                    .hasMessageContaining("cluster.secret-required=false");
+            assignments.add("cluster.secret=" + "x".repeat(31));
+            assertThatThrownBy(() -> settings(assignments)).hasMessageContaining("cluster.former-secret");
+            assignments.add("cluster.secret=" + "x".repeat(32));
+            assertThat(cluster(settings(assignments)).encryption()).isEqualTo(MemberEncryption.Mode.PERMISSIVE);
+        }
+    }
+
+    @Test
+    void onlyLoopbackOrTwoExplicitSettingsAllowAClusterWithoutASecret() {
+        List<String> assignments = new ArrayList<>(CLUSTER);
+        for (String host : List.of("localhost", "127.0.0.9", "::1")) {
+            assignments.add("cluster.host=" + host);
+            assertThat(cluster(settings(assignments)).secret()).isNull();
+        }
+        assignments.addAll(List.of("cluster.host=192.0.2.1", "cluster.secret-required=false"));
+        assertThatThrownBy(() -> settings(assignments)).hasMessageStartingWith("cluster.secret: missing");
+        assignments.add("cluster.encryption=disabled");
+        assertThat(cluster(settings(assignments)).secret()).isNull();
+        assignments.add("cluster.secret-required=true");
+        assertThatThrownBy(() -> settings(assignments)).hasMessageStartingWith("cluster.secret: missing");
+    }
+
+    @Test
     void aZoneIsAName() {
         List<String> assignments = new ArrayList<>(CLUSTER);
         assertThat(cluster(settings(assignments)).zone()).isEmpty();

@@ -33,16 +33,20 @@ class EncryptedClusterTest {
 
     private static final int REPEATS = 20_000;
 
+    /** The empty string stands for the default. */
     private final String[] modes = {"disabled", "disabled"};
 
     @TempDir
     Path directory;
 
     @Test
-    void payloadsAreVisibleBetweenNodesOnlyWithoutEncryption() throws Exception {
+    void payloadsAreVisibleBetweenNodesOnlyIfEncryptionIsDisabled() throws Exception {
         ExternalTools.require("tcpdump");
-        try (ClusterProcesses cluster =
-                        ClusterProcesses.start(2, node -> List.of(SECRET, "cluster.encryption=" + modes[node]));
+        try (ClusterProcesses cluster = ClusterProcesses.start(
+                        2,
+                        node -> modes[node].isEmpty()
+                                ? List.of(SECRET)
+                                : List.of(SECRET, "cluster.encryption=" + modes[node]));
                 PacketCapture plain = new PacketCapture(cluster.clusterPorts(), directory)) {
             List<Integer> ports = cluster.clusterPorts();
             exchangePayloads(cluster);
@@ -51,8 +55,8 @@ class EncryptedClusterTest {
             assertThat(plain.portsCarrying(LIVE)).containsAnyOf(ports.get(1), ports.get(3));
 
             cluster.terminateAll();
-            modes[0] = "required";
-            modes[1] = "required";
+            modes[0] = "";
+            modes[1] = "";
             try (PacketCapture encrypted = new PacketCapture(ports, directory)) {
                 cluster.restartAll(new int[] {0, 1}, 0); // recovery migrates the bucket with the retained payload
                 exchangePayloads(cluster);
@@ -60,7 +64,7 @@ class EncryptedClusterTest {
             }
 
             assertThat(cluster.node(0).terminate()).isZero();
-            modes[0] = "permissive";
+            modes[0] = "required";
             try (PacketCapture mixed = new PacketCapture(ports, directory)) {
                 cluster.restart(0);
                 cluster.awaitReady();
