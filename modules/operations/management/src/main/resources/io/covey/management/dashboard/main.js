@@ -128,8 +128,10 @@ function Frame() {
         ${GROUPS[name] && html`<div class="group">${GROUPS[name]}</div>`}
         <a href=${address(name)} aria-current=${name === marked ? 'page' : undefined}><${Icon} path=${icon} />${title}</a>`)}
       <div class="foot">
-        ${me.answer && html`<div class="who">${caller(me.answer.user) ?? t('frame.localUser')} · ${ROLES[me.answer.role]}
-          ${me.answer.signedIn && html` · <button class="quiet" onClick=${signOut}>${t('frame.signOut')}</button>`}</div>`}
+        ${me.answer && html`<div class="who caller">
+          <span title=${`${caller(me.answer.user) ?? t('frame.localUser')} · ${ROLES[me.answer.role]}`}>
+            ${caller(me.answer.user) ?? t('frame.localUser')} · ${ROLES[me.answer.role]}</span>
+          ${me.answer.signedIn && html`<button class="quiet" onClick=${signOut}>${t('frame.signOut')}</button>`}</div>`}
         <div class="who tools"><${Language} /><a href="manual/docs/README.md" target="_blank" rel="noopener">${t('frame.manual')}</a></div>
       </div>
     </nav>
