@@ -7,6 +7,7 @@ import io.covey.broker.memory.NodeAccount;
 import io.covey.broker.operator.AdminPort;
 import io.covey.broker.operator.ClientWaits;
 import io.covey.broker.operator.ConnectionShedding;
+import io.covey.broker.operator.LocalClients;
 import io.covey.broker.operator.ManagedClient;
 import io.covey.broker.operator.PreparationOutcome;
 import io.covey.broker.operator.PreparedSession;
@@ -512,6 +513,16 @@ public final class Node {
     public void shedConnections(int count, long startedAtMillis, IntConsumer done) {
         new ConnectionShedding(shards.stream().map(shard -> shard.localClients).toList(), count, startedAtMillis, done)
                 .start();
+    }
+
+    /**
+     * Visits this node's connected clients, concurrently on their event loops. Thread-safe.
+     *
+     * @param done runs once, on one of the node's event loops
+     */
+    public void visitClients(LocalClients.Visitor visitor, Runnable done) {
+        Runnable visited = afterAllShards(done);
+        eachShard(shard -> shard.localClients.visit(visitor, visited));
     }
 
     /** Closes this node's connections whose credential or certificate has been revoked, with 0x87. Thread-safe. */

@@ -236,6 +236,13 @@ public final class Connection {
         }
     }
 
+    /** Replaces the permissions of a connected client, without a packet. It never extends the client's validity. */
+    public void renewed(AuthenticationStep step, long nowMillis) {
+        if (phase == ConnectionPhase.CONNECTED) {
+            live().renewed(step, nowMillis);
+        }
+    }
+
     private void authenticatedAtConnect(AuthenticationStep step, long nowMillis) {
         PendingConnect client = pending();
         if (step.reason() == ReasonCode.CONTINUE_AUTHENTICATION) {

@@ -150,6 +150,12 @@ final class LiveSession {
         return sent ? null : ReasonCode.PACKET_TOO_LARGE;
     }
 
+    void renewed(AuthenticationStep step, long nowMillis) {
+        setPermissions(IsolatedPermissions.of(step.permissions()));
+        validUntilMillis = Math.min(validUntilMillis, KeepAlive.after(step.validMillis(), nowMillis));
+        scheduleAuthExpiry();
+    }
+
     /** Schedules a tick for when the authentication expires. */
     void scheduleAuthExpiry() {
         if (validUntilMillis != KeepAlive.NONE) {

@@ -14,6 +14,7 @@ import io.covey.broker.spi.EnhancedAuthentication;
 import io.covey.broker.spi.Peer;
 import io.covey.bucket.model.SessionKind;
 import io.covey.connection.spi.AuthenticationStep;
+import io.covey.connection.spi.Credential;
 import io.covey.connection.spi.Permissions;
 import io.covey.control.EventLoop;
 import io.covey.control.Placement;
@@ -111,6 +112,11 @@ public final class Bridges {
             @Override
             public @Nullable EnhancedAuthentication enhanced(Connect connect, String method, Peer peer) {
                 return isUnreserved(connect.clientId()) ? others.enhanced(connect, method, peer) : null;
+            }
+
+            @Override
+            public void renew(Credential credential, Peer peer, Consumer<AuthenticationStep> answer) {
+                others.renew(credential, peer, answer);
             }
         };
     }

@@ -41,7 +41,8 @@ public record ReloadScope(Configuration applicable, List<String> restartRequired
         return new ReloadScope(applicable, List.copyOf(keys));
     }
 
-    private static boolean differs(String key, Configuration running, Configuration wanted) {
+    /** Returns whether two configurations have different values for a key. */
+    public static boolean differs(String key, Configuration running, Configuration wanted) {
         return !running.keys().contains(key)
                 || !wanted.keys().contains(key)
                 || !running.fingerprint(key).equals(wanted.fingerprint(key));

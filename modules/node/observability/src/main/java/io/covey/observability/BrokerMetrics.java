@@ -495,6 +495,10 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         history.connected(shown);
     }
 
+    void renewed(ClientName client) {
+        history.renewed(RedactedClient.of(client, userNamesHidden));
+    }
+
     void turnedAway(ClientName client, ConnectionEvent event, ReasonCode reason, String detail) {
         ClientName shown = RedactedClient.of(client, userNamesHidden);
         String shownDetail = Redaction.tokens(detail);

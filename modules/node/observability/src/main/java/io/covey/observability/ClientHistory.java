@@ -164,6 +164,11 @@ public final class ClientHistory {
         change(client.clientId(), entry -> entry.connected(endpoint, millis.getAsLong()));
     }
 
+    void renewed(ClientName client) {
+        ClientEndpoint endpoint = ClientEndpoint.of(client);
+        change(client.clientId(), entry -> entry.renewed(endpoint));
+    }
+
     /** Records a refused connection, a rejected subscription, a protocol violation or a disconnect. */
     void recordEvent(ClientName client, ConnectionEvent event, ReasonCode reason, String detail) {
         Kind kind = kind(event, reason);

@@ -59,6 +59,13 @@ final class ClientHistoryEntry {
         add(Kind.CONNECTED, "success", CONNECTED, from, nowMillis);
     }
 
+    /** Updates the identity of a connection, unless the client already has a newer one. */
+    void renewed(ClientEndpoint now) {
+        if (endpoint != null && endpoint.address().equals(now.address())) {
+            endpoint = now;
+        }
+    }
+
     /**
      * Records the end of the connection from the given endpoint. The client stays connected if it already has a newer
      * connection.

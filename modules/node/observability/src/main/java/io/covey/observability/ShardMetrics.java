@@ -372,6 +372,11 @@ final class ShardMetrics implements BrokerEvents {
     }
 
     @Override
+    public void renewed(ClientName client) {
+        node.renewed(client);
+    }
+
+    @Override
     public void rejected(ClientName client, ConnectionEvent event, ReasonCode reason, String detail) {
         node.turnedAway(client, event, reason, detail);
     }

@@ -76,6 +76,24 @@ public interface AccessControl {
         return new AccessRules.CheckResult(true, "");
     }
 
+    /**
+     * Returns the access control that a change would create. It affects no client, and must be closed. May block.
+     *
+     * @param addsRules whether the change stores a role or the rules of a user
+     */
+    default AccessControl preview(Configuration configuration, boolean addsRules) {
+        return this;
+    }
+
+    /**
+     * Returns permissions that log nothing and call no service.
+     *
+     * @param active the client's current result of {@link #permit}, from which the rules of its authentication are taken
+     */
+    default Permissions simulate(ClientIdentity client, Permissions active) {
+        return Permissions.ALL;
+    }
+
     /** Returns the access control for the clients of a listener: its own if it has an ACL file, or else this one. */
     default AccessControl ofListener(String name) {
         return this;

@@ -387,6 +387,31 @@ public final class AccessRules implements AccessControl {
         }
     }
 
+    @Override
+    public AccessControl preview(Configuration configuration, boolean addsRules) {
+        AclHistory added = AclHistory.inMemory();
+        if (addsRules) {
+            added.recordRules(AclHistory.ALL_CLIENTS);
+        }
+        return open(configuration, DenialListener.NONE, new AclHistory() {
+            @Override
+            public boolean hasHadRules(String scope) {
+                return added.hasHadRules(scope) || history.hasHadRules(scope);
+            }
+
+            @Override
+            public void recordRules(String scope) {
+                added.recordRules(scope);
+            }
+        });
+    }
+
+    @Override
+    public Permissions simulate(ClientIdentity client, Permissions active) {
+        return permissions(
+                client, active instanceof RulePermissions rules ? rules.supplied() : null, DenialListener.NONE);
+    }
+
     /** Returns the rules that came with the client's authentication, or null. */
     private static @Nullable RuleTree suppliedRules(ClientIdentity client) {
         String acl = client.attributes().get(ClientIdentity.ACL);

@@ -27,6 +27,11 @@ final class ListenerAcl implements AccessControl {
         answer.accept(permissions(client, denials));
     }
 
+    @Override
+    public Permissions simulate(ClientIdentity client, Permissions active) {
+        return permissions(client, DenialListener.NONE);
+    }
+
     private RulePermissions permissions(ClientIdentity client, DenialListener listener) {
         return new RulePermissions(
                 file::content,

@@ -99,7 +99,7 @@ final class RulePermissions implements Permissions {
         if (now != rules && !awaitsDisconnect(now)) {
             rules = now;
             own = select(now);
-            published = "";
+            publishedAs = -Math.abs(publishedAs); // matches no operation, and a preview can still read it
             received = "";
             consumed = "";
         }
@@ -111,10 +111,10 @@ final class RulePermissions implements Permissions {
     public boolean mayPublish(String topic, QoS qos, boolean retain) {
         ClientRules current = own();
         int operation = Operation.publish(qos, retain);
-        if (current == null || topic == published && operation == publishedAs) {
+        if (topic == published && operation == publishedAs) {
             return true;
         }
-        if (!current.allow(topic, operation)) {
+        if (current != null && !current.allow(topic, operation)) {
             reportDenial("publish", topic, current.decide(topic, operation));
             return false;
         }
@@ -217,6 +217,20 @@ final class RulePermissions implements Permissions {
     public @Nullable String whyNotPublish(String topic) {
         ClientRules current = own();
         return current == null ? null : why(current.decide(topic, Operation.publish(QoS.AT_LEAST_ONCE, false)));
+    }
+
+    /** Returns the rules that authentication or a service has supplied, or null. */
+    @Nullable
+    RuleTree supplied() {
+        int stored = client.attributes().containsKey(ClientIdentity.RULES) ? 1 : 0;
+        return perClientRules.size() > stored ? perClientRules.get(stored) : null;
+    }
+
+    /** Returns the topic of the client's last allowed publish if other permissions would deny that publish, or else null. */
+    @Nullable
+    String lastPublishDeniedBy(Permissions other) {
+        int bit = Integer.numberOfTrailingZeros(Math.abs(publishedAs));
+        return published.isEmpty() || other.mayPublish(published, QoS.of(bit / 2), bit % 2 == 1) ? null : published;
     }
 
     /** Performs the check that a connection performs, and names the deciding rule. */

@@ -1,5 +1,6 @@
 package io.covey.admin;
 
+import io.covey.access.ShadowedRules;
 import io.covey.config.AccessKeys;
 import io.covey.config.Configuration;
 import java.util.ArrayList;
@@ -14,13 +15,14 @@ public final class AccessWidening {
     private AccessWidening() {}
 
     /**
-     * Returns warnings if deny rules were removed, or moved behind an allow rule.
+     * Returns warnings if deny rules were removed or moved behind an allow rule, or if a new rule is shadowed.
      *
      * @param owner names the list of rules, such as "the role 'meter'"
      */
     public static List<String> ofRules(String owner, List<String> before, List<String> after) {
         List<String> warnings = new ArrayList<>(ofRemoval(owner, before, after));
         warnings.addAll(ofOrder(owner, before, after));
+        warnings.addAll(ShadowedRules.warnings(before, after));
         return warnings;
     }
 

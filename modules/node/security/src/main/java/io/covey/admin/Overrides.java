@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +41,13 @@ public final class Overrides {
                 .forEach((key, record) ->
                         values.put(key, RecordCache.json(record).getString(VALUE)));
         return values;
+    }
+
+    /** Returns the keys of the stored overrides of a key or a section. */
+    public Set<String> storedKeys(String keyOrSection) {
+        return stored().keySet().stream()
+                .filter(key -> key.equals(keyOrSection) || key.startsWith(keyOrSection + "."))
+                .collect(Collectors.toSet());
     }
 
     /** Returns why this node cannot apply the stored overrides, or the empty string. */

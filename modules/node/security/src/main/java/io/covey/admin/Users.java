@@ -24,8 +24,10 @@ import java.util.Spliterators;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -134,6 +136,39 @@ public final class Users {
 
     /** Returns what authentication needs of a stored user, or null. Thread-safe, and never blocks. */
     public ClusterAccounts.@Nullable User find(String name) {
+        return find(name, UnaryOperator.identity(), this::rulesOf);
+    }
+
+    /**
+     * Returns what {@link #find} would return after a change. Thread-safe, and never blocks.
+     *
+     * @param roles the rules of the roles that would change
+     * @throws ConfigurationException if the change is invalid
+     */
+    public Function<String, ClusterAccounts.@Nullable User> preview(
+            Map<String, List<String>> roles, Map<String, Profile> profiles) {
+        roles.forEach(Users::roleChange);
+        Map<String, JsonObject> fields = new HashMap<>();
+        profiles.forEach((name, profile) -> {
+            Objects.requireNonNullElse(profile.roles(), List.<String>of()).stream()
+                    .filter(role -> !roles.containsKey(role))
+                    .forEach(this::requireRole);
+            fields.put(name, withProfile(new JsonObject(), profile));
+        });
+        return name -> find(
+                name,
+                user -> fields.containsKey(name)
+                        ? (user == null ? new JsonObject() : user.copy()).mergeIn(fields.get(name))
+                        : user,
+                role -> roles.containsKey(role) ? roles.get(role) : rulesOf(role));
+    }
+
+    private List<String> rulesOf(String role) {
+        return texts(store.get(RecordKind.ROLE, role), RULES);
+    }
+
+    private ClusterAccounts.@Nullable User find(
+            String name, UnaryOperator<@Nullable JsonObject> edit, Function<String, List<String>> roles) {
         Message record = store.records(RecordKind.USER).get(name);
         if (record == null && records.mayBeSpread(name)) {
             HeldUsers.Held held = records.held().get(name);
@@ -143,15 +178,16 @@ public final class Users {
             record = held.record();
         }
         record = records.migrated(record);
-        return record == null ? null : withRoles(RecordCache.json(record));
+        JsonObject user = edit.apply(record == null ? null : RecordCache.json(record));
+        return user == null ? null : withRoles(user, roles);
     }
 
-    private ClusterAccounts.User withRoles(JsonObject user) {
+    private static ClusterAccounts.User withRoles(JsonObject user, Function<String, List<String>> roles) {
         StringBuilder rules = new StringBuilder();
         texts(user, RULES)
                 .forEach(rule -> rules.append("the user's rules\t").append(rule).append('\n'));
         for (String role : texts(user, ROLES)) {
-            texts(store.get(RecordKind.ROLE, role), RULES).forEach(rule -> rules.append("role ")
+            roles.apply(role).forEach(rule -> rules.append("role ")
                     .append(role)
                     .append('\t')
                     .append(rule)

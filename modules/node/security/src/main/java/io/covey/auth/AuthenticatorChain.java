@@ -20,6 +20,7 @@ import io.covey.config.ConfigurationException;
 import io.covey.config.ConfigurationLoader;
 import io.covey.config.ManagementKeys;
 import io.covey.connection.spi.AuthenticationStep;
+import io.covey.connection.spi.Credential;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.Connect;
 import io.covey.reload.PreparedChange;
@@ -33,6 +34,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -139,6 +141,31 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
             }
         }
         return null;
+    }
+
+    @Override
+    public void renew(Credential credential, Peer peer, Consumer<AuthenticationStep> answer) {
+        admission.renew(
+                (ClientAdmission.AdmittedCredential) credential,
+                peer,
+                answer,
+                (connect, decided) -> authenticate(connect, peer, decided));
+    }
+
+    /**
+     * Prepares to compare what clients may do now and after a change. Blocks on disk I/O.
+     *
+     * @param users the stored users after the change
+     * @param addsRules whether the change stores a role or the rules of a user
+     * @param changesAcl whether the rules of clients may change although their users and roles do not
+     * @throws ConfigurationException if a rule or a file of the new configuration is invalid
+     */
+    public AccessPreview preview(
+            Configuration next,
+            Function<String, ClusterAccounts.@Nullable User> users,
+            boolean addsRules,
+            boolean changesAcl) {
+        return new AccessPreview(this, tenancy, accounts, users, next, access.preview(next, addsRules), changesAcl);
     }
 
     private Policy policy(AuthRequest client) {

@@ -12,17 +12,22 @@ import io.covey.auth.provider.AuthExchange;
 import io.covey.auth.provider.AuthProvider;
 import io.covey.auth.provider.AuthRequest;
 import io.covey.auth.provider.AuthResult;
+import io.covey.broker.spi.Peer;
 import io.covey.connection.spi.AuthenticationStep;
 import io.covey.connection.spi.Credential;
 import io.covey.connection.spi.IsolatedPermissions;
 import io.covey.connection.spi.Permissions;
 import io.covey.protocol.Identity;
+import io.covey.protocol.Properties;
+import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.ReasonCode;
+import io.covey.protocol.packet.Connect;
 import io.covey.protocol.topic.Namespace;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -150,7 +155,7 @@ final class ClientAdmission {
     private Verified verified(
             ClientIdentity client, Namespace namespace, @Nullable String claimedUser, UserLookup lookup) {
         String user = localUser(client, namespace);
-        ClusterAccounts.User stored = tenancy.storedUser(user, namespace, accounts);
+        ClusterAccounts.User stored = tenancy.storedUser(user, namespace, accounts::user);
         String rules = stored == null ? null : stored.rules();
         Map<String, String> attributes = new HashMap<>(client.attributes());
         attributes.putAll(attributesOf(stored));
@@ -224,6 +229,7 @@ final class ClientAdmission {
                         ReasonCode.SERVER_UNAVAILABLE,
                         "the authorization service (access.http.url) did not return the client's rules"));
             } else {
+                credential.acl = acl;
                 Permissions permissions = new IsolatedPermissions(acl, verified.namespace);
                 answer.accept(
                         AuthenticationStep.success(attempt.reply.data(), permissions, attempt.accepted.validMillis())
@@ -232,21 +238,90 @@ final class ClientAdmission {
         });
     }
 
-    /** Extends a provider's credential, so that a ban or a change of the user's rules or attributes also revokes it. */
-    private final class AdmittedCredential implements Credential {
-        private final Credential ofProvider;
+    /**
+     * Decides again about a connected client. Its provider is not asked, unless that has revoked the client's password.
+     *
+     * @param authenticate runs the whole chain
+     */
+    void renew(
+            AdmittedCredential credential,
+            Peer peer,
+            Consumer<AuthenticationStep> answer,
+            BiConsumer<Connect, Consumer<AuthenticationStep>> authenticate) {
+        Connect connect = new Connect(
+                ProtocolVersion.V5,
+                false,
+                false,
+                0,
+                Properties.EMPTY,
+                credential.clientId,
+                null,
+                credential.claimedUser,
+                credential.password);
+        AuthResult.Accepted accepted = credential.accepted;
+        if (accepted.credential().revocation() != null) {
+            authenticate.accept(
+                    connect,
+                    step -> answer.accept(
+                            step.credential() instanceof AdmittedCredential next
+                                            && !Objects.equals(
+                                                    next.client.subject.userName(),
+                                                    credential.client.subject.userName())
+                                    ? AuthenticationStep.of(ReasonCode.NOT_AUTHORIZED)
+                                    : step));
+            return;
+        }
+        if (credential.provider instanceof PasswordFileAuthProvider) { // its attributes depend on the user's rules
+            accepted = new AuthResult.Accepted(
+                    accepted.userName(),
+                    PasswordFileAuthProvider.attributesOf(accepted.userName(), accounts),
+                    accepted.validMillis(),
+                    accepted.credential());
+        }
+        decide(
+                AuthExchange.Reply.end(accepted),
+                credential.provider,
+                new AuthRequest(connect, peer, tenancy.ofListener(peer.listener())),
+                providers.get().policy(peer.listener()),
+                answer);
+    }
+
+    /** Extends a provider's credential, so that a ban also revokes it, and a change of the stored user outdates it. */
+    final class AdmittedCredential implements Credential {
+        private final AuthResult.Accepted accepted;
+        private final @Nullable AuthProvider provider;
         private final Verified client;
+        private final String clientId;
+        private final @Nullable String claimedUser;
+
+        /** Kept only if a change of a stored password or a password file can revoke it. */
+        private final byte @Nullable [] password;
+
         private final String listener;
         private final String method;
         private final List<String> sessionNames;
 
-        AdmittedCredential(Attempt attempt, Verified client, String method) {
-            this.ofProvider = attempt.accepted.credential();
+        /** Set before the connection gets this credential. */
+        private Permissions acl = Permissions.ALL;
+
+        private AdmittedCredential(Attempt attempt, Verified client, String method) {
+            this.accepted = attempt.accepted;
+            this.provider = attempt.provider;
             this.client = client;
+            this.clientId = attempt.client.clientId();
+            this.claimedUser = attempt.client.userName();
+            this.password = provider instanceof PasswordFileAuthProvider
+                    ? attempt.client.connect().password()
+                    : null;
             this.listener = attempt.client.peer().listener();
             this.method = method;
             this.sessionNames =
                     owners.ofSession(client.subject, attempt.client.peer().certificate());
+        }
+
+        /** Returns what a preview of a change needs. Call it on the client's event loop. */
+        AccessPreview.Client describe() {
+            return new AccessPreview.Client(client.subject, client.namespace, listener, method, acl);
         }
 
         @Nullable
@@ -263,25 +338,41 @@ final class ClientAdmission {
         }
 
         private ClusterAccounts.@Nullable User stored() {
-            return tenancy.storedUser(client.subject.userName(), client.namespace, accounts);
+            return tenancy.storedUser(client.subject.userName(), client.namespace, accounts::user);
         }
 
         @Override
         public @Nullable String revocation() {
             String ban = ban(client);
-            String reason = ban == null ? ofProvider.revocation() : ban;
+            String reason = ban == null ? accepted.credential().revocation() : ban;
             if (reason != null) {
                 return reason;
             }
+            String noRules = lackOfRules();
+            return noRules == null || isOutdated() ? null : noRules; // the user may just have got its first rules
+        }
+
+        @Override
+        public boolean isOutdated() {
             ClusterAccounts.User stored = stored();
-            if (!Objects.equals(
-                    stored == null ? null : stored.rules(),
-                    client.subject.attributes().get(ClientIdentity.RULES))) {
-                return "the user's ACL rules have changed";
+            return !Objects.equals(
+                            stored == null ? null : stored.rules(),
+                            client.subject.attributes().get(ClientIdentity.RULES))
+                    || !attributesOf(stored).equals(client.storedAttributes);
+        }
+
+        @Override
+        public boolean isRenewable() {
+            String revocation = accepted.credential().revocation();
+            if (password == null || revocation == null || ban(client) != null) {
+                return false;
             }
-            return attributesOf(stored).equals(client.storedAttributes)
-                    ? lackOfRules()
-                    : "the user's attributes have changed";
+            // Refusing an unknown user is as slow as verifying a password, so it is tried only if a backend may know
+            // the user.
+            return !revocation.equals(PasswordFileAuthProvider.DELETED)
+                    || providers.get().policy(listener).methods().stream()
+                            .anyMatch(each -> !(each instanceof PasswordFileAuthProvider
+                                    || each instanceof CertificateAuthProvider));
         }
 
         @Override

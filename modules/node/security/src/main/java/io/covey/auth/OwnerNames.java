@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param attribute the attribute that identifies the owner instead of the user name, or the empty string
  */
 record OwnerNames(boolean bindsSessions, String attribute) {
+    private static final String USER = "$user/";
     private static final Pattern PREFIXED = Pattern.compile("\\$(user|attribute|certificate|role)/");
 
     static OwnerNames of(Configuration configuration) {
@@ -54,11 +55,19 @@ record OwnerNames(boolean bindsSessions, String attribute) {
         return names;
     }
 
+    /** Returns the user that a session's owner stands for, or null if it is none or has another kind of name. */
+    static @Nullable String userOf(@Nullable String owner) {
+        if (owner == null || !PREFIXED.matcher(owner).lookingAt()) {
+            return owner;
+        }
+        return owner.startsWith(USER) ? owner.substring(USER.length()) : null;
+    }
+
     private static void addUser(ClientIdentity client, Namespace namespace, List<String> names) {
         String user = client.userName();
         if (user != null && !user.isEmpty()) {
             boolean imitates = user.startsWith("$") && PREFIXED.matcher(user).lookingAt();
-            names.add(namespace.id(imitates ? "$user/" + user : user));
+            names.add(namespace.id(imitates ? USER + user : user));
         }
     }
 

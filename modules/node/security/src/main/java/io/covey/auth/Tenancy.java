@@ -20,6 +20,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -253,12 +254,13 @@ public final class Tenancy {
     }
 
     /** Returns the stored user with the tenant's prefix, or else the one without, unless it is of another tenant. */
-    ClusterAccounts.@Nullable User storedUser(@Nullable String name, Namespace namespace, ClusterAccounts accounts) {
-        ClusterAccounts.User own = name == null ? null : accounts.user(namespace.id(name));
+    ClusterAccounts.@Nullable User storedUser(
+            @Nullable String name, Namespace namespace, Function<String, ClusterAccounts.@Nullable User> users) {
+        ClusterAccounts.User own = name == null ? null : users.apply(namespace.id(name));
         if (own != null || name == null || !namespace.isTenant()) {
             return own;
         }
-        ClusterAccounts.User common = accounts.user(name);
+        ClusterAccounts.User common = users.apply(name);
         String tenant = tenantOf(common);
         return tenant == null || tenant.equals(namespace.tenant()) ? common : null;
     }

@@ -253,8 +253,10 @@ class SpreadUsersTest implements RecordTransport, Administration.Node {
             }
             sync();
 
-            connected.forEach((user, credential) ->
-                    assertThat(credential.revocation() != null).as(user).isEqualTo(user.equals(name)));
+            connected.forEach(
+                    (user, credential) -> assertThat(credential.revocation() != null || credential.isOutdated())
+                            .as(user)
+                            .isEqualTo(user.equals(name)));
             if (connected.remove(name) != null) {
                 assertThat(scans.get()).isGreaterThan(scansBefore);
             }
@@ -313,7 +315,7 @@ class SpreadUsersTest implements RecordTransport, Administration.Node {
 
         partitions.get(1).faults = () -> TestPartition.Fault.NONE;
         sync();
-        assertThat(credential.revocation()).contains("rules have changed");
+        assertThat(credential.isOutdated()).isTrue();
         assertThat(isWillLoaded.getAsBoolean()).isTrue();
     }
 
@@ -329,7 +331,7 @@ class SpreadUsersTest implements RecordTransport, Administration.Node {
                 .hasMessageContaining("'d9999' has the role");
         change(users -> users.putRole("zähler", List.of("allow b")));
         sync();
-        assertThat(credential.revocation()).contains("rules have changed");
+        assertThat(credential.isOutdated()).isTrue();
         assertThat(connect("unknown").reason()).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
     }
 

@@ -162,7 +162,7 @@ class StoredRulesTest implements ClusterAccounts {
     }
 
     @Test
-    void aNewRuleDisconnectsAndThenRestrictsTheUserWithEveryProvider() throws Exception {
+    void aNewRuleRestrictsAConnectedClientAndANewOneWithEveryProvider() throws Exception {
         try (AuthenticatorChain chain = open(configuration("access.rules=allow all"))) {
             for (Login login : logins()) {
                 users.clear();
@@ -172,7 +172,16 @@ class StoredRulesTest implements ClusterAccounts {
 
                 store(login.user, List.of("deny publish door"));
 
-                assertThat(before.credential().revocation()).contains("rules have changed");
+                assertThat(before.credential().revocation()).isNull();
+                assertThat(before.credential().isOutdated()).isTrue();
+                CompletableFuture<AuthenticationStep> renewal = new CompletableFuture<>();
+                chain.renew(
+                        before.credential(),
+                        new Peer("127.0.0.1:1", login.listener, null, login.user),
+                        renewal::complete);
+                AuthenticationStep renewed = renewal.get(TestLogIn.PATIENCE_SECONDS, TimeUnit.SECONDS);
+                assertThat(renewed.credential().isOutdated()).isFalse();
+                assertThat(allowed(renewed)).as("%s", login).containsExactly("a/b", "ann/c");
                 assertThat(allowed(connect(chain, login))).as("%s", login).containsExactly("a/b", "ann/c");
             }
         }

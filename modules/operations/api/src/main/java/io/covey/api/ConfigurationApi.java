@@ -8,6 +8,7 @@ import io.covey.api.binding.Default;
 import io.covey.api.binding.Doc;
 import io.covey.api.binding.Endpoint;
 import io.covey.api.binding.OmitIfNull;
+import io.covey.api.binding.OneOf;
 import io.covey.api.binding.Range;
 import java.time.Instant;
 import java.util.List;
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The routes for settings and the audit log. */
 public final class ConfigurationApi {
+    public static final int PREVIEW_EXAMPLES_MAX = 20;
+    public static final int PREVIEW_SECONDS_MAX = 20;
     public static final Endpoint<NodeQuery, NodeSettings> SHOW = Endpoint.get("/api/v1/configuration")
             .id("getConfiguration")
             .returnsEntityTag()
@@ -42,6 +45,13 @@ public final class ConfigurationApi {
             .id("postReload")
             .summary("Reload the configuration file, users and ACL rules on every node")
             .build(ReloadRequest.class, ReloadResult.class);
+
+    public static final Endpoint<PreviewRequest, ChangeEffect> PREVIEW = Endpoint.post("/api/v1/preview")
+            .id("postPreview")
+            .summary("Find whom a change of settings, ACL rules, roles or users would disconnect or deny")
+            .description(
+                    "Nothing is changed. The nodes examine their connected clients, and the sessions that have queued messages.")
+            .build(PreviewRequest.class, ChangeEffect.class);
 
     public static final Endpoint<AuditQuery, AuditList> AUDIT = Endpoint.get("/api/v1/audit")
             .id("getAudit")
@@ -99,6 +109,95 @@ public final class ConfigurationApi {
                     @OmitIfNull
                     @Nullable
                     List<String> hiddenKeys) {}
+
+    /** The request of {@link #PREVIEW}. */
+    public record PreviewRequest(
+            @Doc("the time after which the examination of clients stops")
+                    @Range(min = 1, max = PREVIEW_SECONDS_MAX)
+                    @Default("10")
+                    int seconds,
+            @Body ProposedChange change) {}
+
+    /** The body of {@link PreviewRequest}. Its parts are evaluated together. */
+    public record ProposedChange(
+            @Doc("configuration keys to override, and their new values; the node-wide ACL is access.rules")
+                    @OmitIfNull
+                    @Nullable
+                    Map<String, String> settings,
+            @Doc("a key or a section whose overrides are reset") @OmitIfNull @Nullable String reset,
+            @Doc("the nodes that read their configuration files again: all, or the one that receives the request")
+                    @OneOf({"all", "local"})
+                    @OmitIfNull
+                    @Nullable
+                    String reload,
+            @OmitIfNull @Nullable ProposedRole role,
+            @OmitIfNull @Nullable ProposedUser user) {
+
+        public static ProposedChange ofSettings(Map<String, String> settings) {
+            return new ProposedChange(settings, null, null, null, null);
+        }
+
+        public static ProposedChange ofReset(String keyOrSection) {
+            return new ProposedChange(null, keyOrSection, null, null, null);
+        }
+
+        public static ProposedChange ofReload(boolean local) {
+            return new ProposedChange(null, null, local ? "local" : "all", null, null);
+        }
+
+        public static ProposedChange of(ProposedRole role) {
+            return new ProposedChange(null, null, null, role, null);
+        }
+
+        public static ProposedChange of(ProposedUser user) {
+            return new ProposedChange(null, null, null, null, user);
+        }
+    }
+
+    /** A role to create or to replace. */
+    public record ProposedRole(String name, @Doc("ACL rules in the syntax of access.rules") List<String> rules) {}
+
+    /** A user to change. */
+    @Doc("omitted fields keep their values")
+    public record ProposedUser(
+            String name,
+            @Doc("ACL rules in the syntax of access.rules") @OmitIfNull @Nullable List<String> rules,
+            @OmitIfNull @Nullable List<String> roles,
+            @OmitIfNull @Nullable Map<String, String> attributes) {}
+
+    /** The response of {@link #PREVIEW}. */
+    public record ChangeEffect(
+            @Doc("the connected clients that could no longer connect; their sessions are kept") long disconnected,
+            @Doc(
+                            "the clients that would lose topics of a subscription, or the topic of their last publish; offline ones count only if they have queued messages")
+                    long denied,
+            @Doc("the most queued messages that would be dropped, because a limit is lower or their client is denied")
+                    long droppedMessages,
+            @Doc("the sessions that have those messages") long queues,
+            @Doc("up to 20 of the affected clients") List<AffectedClient> examples,
+            @Doc("false if the time ran out, or a node or partition did not respond; the numbers can then be too low")
+                    boolean complete,
+            @Doc("changed keys that can also disconnect clients or drop messages, and that the numbers do not cover")
+                    List<String> notEvaluated,
+            @Doc("added rules that an earlier rule shadows, and restrictions that are removed") List<String> warnings,
+            List<NodePreview> nodes,
+            @Doc("the nodes that would reject the change, with their errors") List<NodeError> failed,
+            Missing missing) {}
+
+    /** An element of {@link ChangeEffect#examples}. */
+    public record AffectedClient(
+            String clientId,
+            @Doc("disconnected; subscription and publish: denied; limit: its queue exceeds a lower limit")
+                    @OneOf({"disconnected", "subscription", "publish", "limit"})
+                    String effect,
+            @Doc("the reason of the disconnection, the Topic Filter, the topic, or the number of messages")
+                    String detail) {}
+
+    /** An element of {@link ChangeEffect#nodes}. */
+    public record NodePreview(
+            String node,
+            @Doc("the keys that would change at once") List<String> changed,
+            @Doc("changed keys that take effect only after a restart") List<String> restartRequired) {}
 
     /** The request of {@link #AUDIT}. */
     public record AuditQuery(

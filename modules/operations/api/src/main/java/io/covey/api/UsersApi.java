@@ -34,7 +34,8 @@ public final class UsersApi {
     public static final Endpoint<UserUpdate, UserSaved> SAVE = Endpoint.put("/api/v1/users/{user}")
             .id("putUsersUser")
             .summary("Create a user, or change its password, rules, roles or attributes")
-            .description("Omitted fields keep their values. Connected clients of the user are disconnected.")
+            .description(
+                    "Omitted fields keep their values. Connected clients get the new rules, and are disconnected only if they may no longer connect.")
             .error(412, "If-Match does not have the current version")
             .build(UserUpdate.class, UserSaved.class);
 

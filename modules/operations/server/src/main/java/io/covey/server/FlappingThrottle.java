@@ -4,6 +4,7 @@ import io.covey.broker.spi.Authenticator;
 import io.covey.broker.spi.EnhancedAuthentication;
 import io.covey.broker.spi.Peer;
 import io.covey.connection.spi.AuthenticationStep;
+import io.covey.connection.spi.Credential;
 import io.covey.protocol.packet.Connect;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
@@ -79,5 +80,10 @@ final class FlappingThrottle implements Authenticator {
     @Override
     public @Nullable EnhancedAuthentication enhanced(Connect connect, String method, Peer peer) {
         return next.enhanced(connect, method, peer);
+    }
+
+    @Override
+    public void renew(Credential credential, Peer peer, Consumer<AuthenticationStep> answer) {
+        next.renew(credential, peer, answer);
     }
 }

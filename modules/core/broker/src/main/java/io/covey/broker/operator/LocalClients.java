@@ -8,6 +8,7 @@ import io.covey.broker.runtime.ShardStatus;
 import io.covey.bucket.command.RankedQuery;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.query.Ranking;
+import io.covey.connection.spi.Credential;
 import io.covey.connection.spi.Permissions;
 import io.covey.connection.subscribe.SubscriptionChange;
 import io.covey.control.EventLoop;
@@ -29,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs an operator's queries and changes on the connections of one shard. Confined to the shard's event loop. */
 public final class LocalClients {
+
+    private static final int VISIT_STEPS = 32;
 
     private final EventLoop loop;
     private final ShardStatus status;
@@ -142,6 +145,27 @@ public final class LocalClients {
     /** Closes the connections whose credential or certificate has been revoked. */
     public void disconnectRevoked() {
         new RevocationScan(loop, status, registry.all().iterator()).run();
+    }
+
+    /** Receives a connected client on its event loop. */
+    public interface Visitor {
+        void visit(String clientId, Credential credential, List<Subscription> subscriptions);
+    }
+
+    /** Visits the connected clients in slices. A visit may take tens of microseconds. */
+    public void visit(Visitor visitor, Runnable done) {
+        new ConnectionScan(
+                        loop,
+                        registry,
+                        connection -> {
+                            List<Subscription> own = subscriptions.subscriptions(connection.receiver());
+                            if (connection.isOpen()) {
+                                visitor.visit(connection.clientId(), connection.credential(), own);
+                            }
+                            return VISIT_STEPS + own.size();
+                        },
+                        done)
+                .run();
     }
 
     /** Closes the connections that {@code choice} selects with 0x9C, and reports their number. Thread-safe. */

@@ -29,6 +29,7 @@ import io.covey.protocol.packet.Connect;
 import io.covey.routing.ShardAddress;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +54,7 @@ public final class SessionOpener {
     private final ShardTenants tenants;
     private final WireOutput output;
     private final Connection connection;
+    private final Authenticator authenticator;
     /** Null once the client is authenticated, unless it may send AUTH, which most never do. */
     private @Nullable ConnectionAuthentication authentication;
 
@@ -65,6 +67,10 @@ public final class SessionOpener {
 
     private Credential credential = Credential.IRREVOCABLE;
     private Permissions permissions = Permissions.ALL;
+
+    /** Whether the credential is being renewed, or needs that as soon as the session is open. */
+    private boolean needsRenewal;
+
     private @Nullable String sessionUser;
     private Identity identity = Identity.NONE;
     private long kickedUpTo = -1;
@@ -96,6 +102,7 @@ public final class SessionOpener {
         this.tenants = tenants;
         this.output = output;
         this.connection = connection;
+        this.authenticator = authenticator;
         this.authentication = new ConnectionAuthentication(authenticator, loop, output, this::authenticated);
     }
 
@@ -197,19 +204,82 @@ public final class SessionOpener {
     }
 
     /**
-     * Closes the connection with 0x87 if its credential or certificate has been revoked, and returns whether it did.
+     * Closes the connection with 0x87 if its credential or certificate has been revoked, and returns whether it did. A
+     * client that may still be allowed to connect stays until the authenticator has decided again.
      */
     boolean closeIfRevoked() {
         if (output.isClosed()) {
             return false;
         }
         String revocation = credential.revocation();
-        revocation = revocation == null ? output.certificateRevocation() : revocation;
-        if (revocation != null) {
-            refusal = revocation;
-            client.shutDown(ReasonCode.NOT_AUTHORIZED);
+        boolean mayStay = revocation == null || (client.isOpen() && credential.isRenewable());
+        String cause = mayStay ? output.certificateRevocation() : revocation;
+        if (cause != null) {
+            closeAsRevoked(cause);
+            return true;
         }
-        return revocation != null;
+        if (!needsRenewal && (revocation != null || credential.isOutdated())) {
+            needsRenewal = true;
+            if (client.isOpen()) {
+                renew(Objects.requireNonNullElse(revocation, ""));
+            }
+        }
+        return false;
+    }
+
+    /** Catches up on a change of the client's rules since it authenticated. Call it when the session is open. */
+    void opened() {
+        if (needsRenewal) {
+            needsRenewal = false;
+            closeIfRevoked();
+        }
+    }
+
+    private void closeAsRevoked(String cause) {
+        refusal = cause;
+        client.shutDown(ReasonCode.NOT_AUTHORIZED);
+    }
+
+    /** @param revocation why the client is disconnected if the renewal fails, or the empty string */
+    private void renew(String revocation) {
+        Credential renewing = credential;
+        Consumer<AuthenticationStep> decided = step -> {
+            if (!status.mayServe() || !client.isOpen()) {
+                return;
+            }
+            needsRenewal = false;
+            if (credential.equals(renewing)) { // otherwise the client has authenticated again meanwhile
+                renewed(step, revocation);
+            }
+            closeIfRevoked();
+        };
+        EventLoop.Cancellable timeout = loop.schedule(
+                1_000L * AUTHENTICATED_MILLIS_MAX,
+                () -> decided.accept(AuthenticationStep.refused(
+                        ReasonCode.SERVER_UNAVAILABLE, "authentication did not complete in time")));
+        authenticator.renew(
+                renewing,
+                output.peer(),
+                step -> loop.submit(() -> {
+                    timeout.cancel();
+                    decided.accept(step);
+                }));
+    }
+
+    private void renewed(AuthenticationStep step, String revocation) {
+        if (step.reason() != ReasonCode.SUCCESS) {
+            closeAsRevoked(revocation.isEmpty() ? step.why() : revocation);
+        } else if (!step.permissions().namespace().equals(permissions.namespace())) { // [tenant isolation]
+            closeAsRevoked("the user's tenant has changed");
+        } else {
+            credential = step.credential();
+            permissions = step.permissions();
+            connection.renewed(step, clock.nowMillis());
+            if (step.identity() != null && !step.identity().equals(identity)) {
+                identity = step.identity();
+                client.events().renewed(client.name());
+            }
+        }
     }
 
     // Opening the session.

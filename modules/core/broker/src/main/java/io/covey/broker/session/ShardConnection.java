@@ -349,6 +349,7 @@ public final class ShardConnection
         pipeline.holdBackForWills();
         connection.opened(opened, clock.nowMillis()); // even if the client has left, since it may have published
         receiver.queue.opened();
+        opening.opened();
         settle();
     }
 

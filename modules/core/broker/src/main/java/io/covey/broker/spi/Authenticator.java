@@ -1,6 +1,8 @@
 package io.covey.broker.spi;
 
 import io.covey.connection.spi.AuthenticationStep;
+import io.covey.connection.spi.Credential;
+import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.Connect;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -23,5 +25,14 @@ public interface Authenticator {
      */
     default @Nullable EnhancedAuthentication enhanced(Connect connect, String method, Peer peer) {
         return null;
+    }
+
+    /**
+     * Decides again about a connected client whose credential is outdated, or revoked and renewable.
+     *
+     * @param answer is called exactly once, on any thread
+     */
+    default void renew(Credential credential, Peer peer, Consumer<AuthenticationStep> answer) {
+        answer.accept(AuthenticationStep.of(ReasonCode.NOT_AUTHORIZED));
     }
 }

@@ -25,6 +25,9 @@ public interface BrokerEvents {
     /** Reports that a client was sent a successful CONNACK. */
     void connected(ClientName client);
 
+    /** Reports that a connected client has got other attributes or another authentication method. */
+    void renewed(ClientName client);
+
     /**
      * Reports a refused client, a rejected subscription or a closed connection, which may need an operator's attention.
      *

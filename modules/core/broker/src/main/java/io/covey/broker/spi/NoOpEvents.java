@@ -24,6 +24,9 @@ public class NoOpEvents implements NodeEvents, BrokerEvents {
     public void connected(ClientName client) {}
 
     @Override
+    public void renewed(ClientName client) {}
+
+    @Override
     public void rejected(ClientName client, ConnectionEvent event, ReasonCode reason, String detail) {}
 
     @Override

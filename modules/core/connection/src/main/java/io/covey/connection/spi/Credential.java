@@ -17,6 +17,16 @@ public interface Credential {
     @Nullable
     String revocation();
 
+    /** Returns whether the client's rules or attributes have changed, so that it needs a renewal. Must not block. */
+    default boolean isOutdated() {
+        return false;
+    }
+
+    /** Returns whether a revoked client may still be accepted, because another hash or backend can have its password. */
+    default boolean isRenewable() {
+        return false;
+    }
+
     /** Describes the client, so that any node can authorize its will or a delayed message. Empty if no ACL applies. */
     default String subject() {
         return "";

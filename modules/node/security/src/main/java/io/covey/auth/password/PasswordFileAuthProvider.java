@@ -35,7 +35,8 @@ public final class PasswordFileAuthProvider implements AuthProvider {
     /** The name of the method that checks the passwords that the cluster stores. */
     public static final String STORED = "stored-users";
 
-    private static final String DELETED = "the user was deleted";
+    /** The revocation of a user who has no password any more. */
+    public static final String DELETED = "the user was deleted";
 
     /** Its slowest hash matches no password, and costs as much as that of a stored user. */
     private static final Users NO_FILE =
@@ -225,11 +226,15 @@ public final class PasswordFileAuthProvider implements AuthProvider {
     }
 
     private AuthResult accepted(PasswordCredential credential) {
-        // The rules of a user with a password are complete, so that it connects while access.http.url is down.
-        Map<String, String> attributes = accounts.rules(credential.user) == null
+        return new AuthResult.Accepted(
+                credential.user, attributesOf(credential.user, accounts), AuthenticationStep.NO_EXPIRY, credential);
+    }
+
+    /** The rules of a user with a password are complete, so that it connects while {@code access.http.url} is down. */
+    public static Map<String, String> attributesOf(@Nullable String name, ClusterAccounts accounts) {
+        return name == null || accounts.rules(name) == null
                 ? Map.of()
                 : Map.of(ClientIdentity.ACL, ClientIdentity.EMPTY_ACL);
-        return new AuthResult.Accepted(credential.user, attributes, AuthenticationStep.NO_EXPIRY, credential);
     }
 
     /** Valid while the user has the same password, whose hash a stronger one may replace. */

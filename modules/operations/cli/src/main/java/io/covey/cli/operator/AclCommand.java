@@ -7,9 +7,11 @@ import io.covey.api.AclApi.AclFile;
 import io.covey.api.AclApi.AclLine;
 import io.covey.api.AclApi.AclQuery;
 import io.covey.api.ConfigurationApi;
+import io.covey.api.ConfigurationApi.ProposedChange;
 import io.covey.api.ConfigurationApi.SettingsChanged;
 import io.covey.api.ConfigurationApi.SettingsPatch;
 import io.covey.cli.rest.ApiResponse;
+import io.covey.cli.rest.ChangePreview;
 import io.covey.cli.terminal.Table;
 import io.covey.config.ConfigurationException;
 import java.util.ArrayList;
@@ -20,6 +22,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -77,6 +80,9 @@ public final class AclCommand extends AdminCommand {
     @Nullable
     String listener;
 
+    @Mixin
+    ChangePreview preview = new ChangePreview();
+
     @Override
     public Integer call() throws InterruptedException {
         boolean tests = action == Action.PUBLISH || action == Action.SUBSCRIBE;
@@ -84,10 +90,13 @@ public final class AclCommand extends AdminCommand {
             throw new ConfigurationException("--listener, --client, --user and --address require the action publish or"
                     + " subscribe; to restrict a rule, write 'allow user NAME ...'");
         }
+        if (tests || action == Action.LIST) {
+            preview.requireUnused("the action add, remove or reset");
+        }
         return switch (action) {
             case LIST -> list();
             case ADD, REMOVE -> change();
-            case RESET -> resetOverride(KEY);
+            case RESET -> preview.run(client(), json(), ProposedChange.ofReset(KEY), () -> resetOverride(KEY));
             case PUBLISH, SUBSCRIBE -> test();
         };
     }
@@ -129,18 +138,31 @@ public final class AclCommand extends AdminCommand {
         }
     }
 
-    /** Edits the list of rules, and starts again if another operator has changed it meanwhile. */
     private int change() throws InterruptedException {
         String given = required(argument, action == Action.ADD ? "a rule" : "the number of a rule");
         Acl first = client().send(AclApi.SHOW).value();
+        return preview.run(
+                client(),
+                json(),
+                ProposedChange.ofSettings(Map.of(KEY, String.join("; ", edited(given, first, first)))),
+                () -> save(given, first));
+    }
+
+    private List<String> edited(String given, Acl first, Acl current) {
+        List<String> rules = new ArrayList<>(current.rules());
+        if (action == Action.ADD) {
+            rules.add(given);
+        } else {
+            rules.remove(indexToRemove(given, first.rules(), rules));
+        }
+        return rules;
+    }
+
+    /** Edits the list of rules, and starts again if another operator has changed it meanwhile. */
+    private int save(String given, Acl first) throws InterruptedException {
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             Acl before = attempt == 0 ? first : client().send(AclApi.SHOW).value();
-            List<String> rules = new ArrayList<>(before.rules());
-            if (action == Action.ADD) {
-                rules.add(given);
-            } else {
-                rules.remove(indexToRemove(given, first.rules(), rules));
-            }
+            List<String> rules = edited(given, first, before);
             Optional<ApiResponse<SettingsChanged>> saved = client().sendIfMatch(
                             ConfigurationApi.OVERRIDE,
                             new SettingsPatch(Map.of(KEY, String.join("; ", rules))),

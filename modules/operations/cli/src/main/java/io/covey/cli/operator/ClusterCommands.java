@@ -10,6 +10,7 @@ import io.covey.api.ClusterApi.NodeStatus;
 import io.covey.api.ConfigurationApi;
 import io.covey.api.ConfigurationApi.NodeQuery;
 import io.covey.api.ConfigurationApi.NodeSettings;
+import io.covey.api.ConfigurationApi.ProposedChange;
 import io.covey.api.ConfigurationApi.ReloadRequest;
 import io.covey.api.ConfigurationApi.ReloadResult;
 import io.covey.api.ConfigurationApi.ReloadedNode;
@@ -26,6 +27,7 @@ import io.covey.api.ExportApi;
 import io.covey.api.ExportApi.StateImported;
 import io.covey.api.binding.ApiJson;
 import io.covey.cli.rest.ApiResponse;
+import io.covey.cli.rest.ChangePreview;
 import io.covey.cli.terminal.Table;
 import io.covey.cli.terminal.Terminal;
 import io.covey.config.ConfigurationException;
@@ -42,6 +44,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -173,6 +176,9 @@ public final class ClusterCommands {
         @Nullable
         Path imported;
 
+        @Mixin
+        ChangePreview preview = new ChangePreview();
+
         @Override
         protected Duration timeout() {
             return imported == null ? super.timeout() : IMPORT_TIMEOUT;
@@ -181,13 +187,15 @@ public final class ClusterCommands {
         @Override
         public Integer call() throws InterruptedException {
             if (imported != null) {
+                preview.requireUnused("KEY=VALUE or --reset");
                 return importAll(imported);
             }
             if (reset != null) {
                 if (!keys.isEmpty()) {
                     throw new ConfigurationException("--reset cannot be combined with KEY arguments");
                 }
-                return resetOverride(reset);
+                String key = reset;
+                return preview.run(client(), json(), ProposedChange.ofReset(key), () -> resetOverride(key));
             }
             Map<String, String> changes = new LinkedHashMap<>();
             for (String key : keys) {
@@ -197,6 +205,7 @@ public final class ClusterCommands {
                 }
             }
             if (changes.isEmpty()) {
+                preview.requireUnused("KEY=VALUE or --reset");
                 return show();
             }
             if (changes.size() < keys.size()) {
@@ -204,7 +213,7 @@ public final class ClusterCommands {
                         "KEY and KEY=VALUE arguments cannot be combined; use KEY to show settings, or KEY=VALUE"
                                 + " to change them");
             }
-            return change(this, changes);
+            return preview.run(client(), json(), ProposedChange.ofSettings(changes), () -> change(this, changes));
         }
 
         private int importAll(Path file) throws InterruptedException {
@@ -285,6 +294,9 @@ public final class ClusterCommands {
         @Option(names = "--local", description = "reload only the node that receives the request")
         boolean local;
 
+        @Mixin
+        ChangePreview preview = new ChangePreview();
+
         @Override
         protected Duration timeout() {
             return TIMEOUT;
@@ -292,6 +304,10 @@ public final class ClusterCommands {
 
         @Override
         public Integer call() throws InterruptedException {
+            return preview.run(client(), json(), ProposedChange.ofReload(local), this::reload);
+        }
+
+        private int reload() throws InterruptedException {
             ApiResponse<ReloadResult> response = client().send(ConfigurationApi.RELOAD, new ReloadRequest(local));
             ReloadResult result = response.value();
             if (json()) {

@@ -1,5 +1,7 @@
 package io.covey.cli.operator;
 
+import io.covey.api.ConfigurationApi.ProposedChange;
+import io.covey.api.ConfigurationApi.ProposedRole;
 import io.covey.api.UsersApi;
 import io.covey.api.UsersApi.Role;
 import io.covey.api.UsersApi.RoleFields;
@@ -7,11 +9,13 @@ import io.covey.api.UsersApi.RoleList;
 import io.covey.api.UsersApi.RolePath;
 import io.covey.api.UsersApi.RoleUpdate;
 import io.covey.cli.rest.ApiResponse;
+import io.covey.cli.rest.ChangePreview;
 import io.covey.cli.terminal.Table;
 import io.covey.config.ConfigurationException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -41,10 +45,16 @@ public final class RolesCommand extends AdminCommand {
     @Option(names = "--rule", description = "an ACL rule; repeat it for all rules of the role")
     List<String> rules = List.of();
 
+    @Mixin
+    ChangePreview preview = new ChangePreview();
+
     @Override
     public Integer call() throws InterruptedException {
         if (rules.isEmpty() == (action == Action.SET)) {
             throw new ConfigurationException("the action set requires --rule, and no other action takes it");
+        }
+        if (action != Action.SET) {
+            preview.requireUnused("the action set");
         }
         if (action == Action.LIST) {
             ApiResponse<RoleList> roles = client().send(UsersApi.LIST_ROLES);
@@ -57,9 +67,15 @@ public final class RolesCommand extends AdminCommand {
         }
         String role = required(name, "the name of a role");
         return action == Action.SET
-                ? report(
-                        client().send(UsersApi.SAVE_ROLE, new RoleUpdate(role, new RoleFields(nonEmpty(rules)))),
-                        "saved the role " + name)
+                ? preview.run(
+                        client(),
+                        json(),
+                        ProposedChange.of(new ProposedRole(role, nonEmpty(rules))),
+                        () -> report(
+                                client().send(
+                                                UsersApi.SAVE_ROLE,
+                                                new RoleUpdate(role, new RoleFields(nonEmpty(rules)))),
+                                "saved the role " + name))
                 : report(client().send(UsersApi.DELETE_ROLE, new RolePath(role)), "deleted the role " + name);
     }
 }

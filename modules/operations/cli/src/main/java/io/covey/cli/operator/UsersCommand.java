@@ -2,6 +2,8 @@ package io.covey.cli.operator;
 
 import static io.covey.cli.terminal.Terminal.printable;
 
+import io.covey.api.ConfigurationApi.ProposedChange;
+import io.covey.api.ConfigurationApi.ProposedUser;
 import io.covey.api.UsersApi;
 import io.covey.api.UsersApi.ImportChange;
 import io.covey.api.UsersApi.ImportTally;
@@ -22,6 +24,7 @@ import io.covey.cli.files.PasswordCommand;
 import io.covey.cli.imports.ImportFile;
 import io.covey.cli.imports.UserUpload;
 import io.covey.cli.rest.ApiResponse;
+import io.covey.cli.rest.ChangePreview;
 import io.covey.cli.terminal.Table;
 import io.covey.config.ConfigurationException;
 import io.covey.config.TextFile;
@@ -33,6 +36,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -91,8 +95,8 @@ public final class UsersCommand extends AdminCommand {
     @Nullable
     List<String> attributes;
 
-    @Option(names = "--dry-run", description = "with import: show what would change, and change nothing")
-    boolean dryRun;
+    @Mixin
+    ChangePreview preview = new ChangePreview();
 
     @Option(names = "--prune", description = "with import: delete the stored users and roles that the file lacks")
     boolean prune;
@@ -152,8 +156,11 @@ public final class UsersCommand extends AdminCommand {
         if ((hashAlgorithm != null || iterations != null || encoding != null) && action != Action.IMPORT) {
             throw new ConfigurationException("--hash-algorithm, --iterations and --encoding require the action import");
         }
-        if ((dryRun || prune) && action != Action.IMPORT) {
-            throw new ConfigurationException("--dry-run and --prune require the action import");
+        if (prune && action != Action.IMPORT) {
+            throw new ConfigurationException("--prune requires the action import");
+        }
+        if (action != Action.IMPORT && action != Action.CHANGE) {
+            preview.requireUnused("the action import or change");
         }
         if (confirm != null && !prune) {
             throw new ConfigurationException("--confirm requires --prune");
@@ -222,6 +229,17 @@ public final class UsersCommand extends AdminCommand {
                 roles == null ? null : nonEmpty(roles),
                 noPassword ? true : null,
                 attributes == null ? null : AttributePairs.parse(attributes));
+        // A script that changes thousands of users would otherwise examine all clients for each of them.
+        return action == Action.CHANGE && preview.isAwaited()
+                ? preview.run(
+                        client(),
+                        json(),
+                        ProposedChange.of(new ProposedUser(user, fields.rules(), fields.roles(), fields.attributes())),
+                        () -> save(user, fields))
+                : save(user, fields);
+    }
+
+    private int save(String user, UserFields fields) throws InterruptedException {
         ApiResponse<UserSaved> response = client().send(UsersApi.SAVE, new UserUpdate(user, fields));
         if (response.value().anonymousAllowed()) {
             System.err.println("covey: clients can still connect without a password; see auth.allow-anonymous");
@@ -234,7 +252,7 @@ public final class UsersCommand extends AdminCommand {
             ImportFile users = ImportFile.open(file, encoding);
             UsersImported result = new UserUpload(
                             client(), users, text -> new UserImport(text, hashAlgorithm, iterations))
-                    .send(new Confirmation(dryRun, confirm), prune);
+                    .send(new Confirmation(preview.isDryRun(), confirm), prune);
             Effect pruned = result.effect();
             if (!json() && pruned != null && pruned.confirm() != null) {
                 System.err.println(
@@ -242,7 +260,9 @@ public final class UsersCommand extends AdminCommand {
             }
             ApiResponse<UsersImported> response = new ApiResponse<>(result, ApiJson.toJson(result));
             if (!json()) {
-                response.value().changes().forEach(change -> System.out.println(printable(describe(change, dryRun))));
+                response.value()
+                        .changes()
+                        .forEach(change -> System.out.println(printable(describe(change, preview.isDryRun()))));
                 long unlisted = differences(result.users())
                         + differences(result.roles())
                         - result.changes().size();

@@ -154,22 +154,16 @@ public final class OverrideRoutes implements Routes {
     public void resetSection(RoutingContext context, String section, Runnable then) {
         store(
                 context,
-                () -> new Overrides.Edit(Map.of(), storedKeys(section)),
+                () -> new Overrides.Edit(Map.of(), overrides.storedKeys(section)),
                 new AuditNotes(),
                 (edit, result) -> then.run());
-    }
-
-    private Set<String> storedKeys(String keyOrSection) {
-        return overrides.stored().keySet().stream()
-                .filter(key -> key.equals(keyOrSection) || key.startsWith(keyOrSection + "."))
-                .collect(Collectors.toSet());
     }
 
     private void reset(ResetRequest request, Reply<SettingsChanged> reply) {
         String name = request.key();
         AuditLog.setWhat(reply.context(), "resets " + name);
         store(reply, List.of(), () -> {
-            Set<String> keys = storedKeys(name);
+            Set<String> keys = overrides.storedKeys(name);
             if (keys.isEmpty()) {
                 throw new ApiException(AdminRequests.NOT_FOUND, "'" + name + "' has no stored runtime override");
             }
@@ -228,7 +222,7 @@ public final class OverrideRoutes implements Routes {
             if (edit.keys().contains(suspended.name())
                     && !staysSuspended
                     && !edit.set().containsKey(deleted)) {
-                reset.addAll(storedKeys(deleted));
+                reset.addAll(overrides.storedKeys(deleted));
             }
         }
         return new Overrides.Edit(edit.set(), reset, edit.restores());

@@ -1,6 +1,8 @@
 package io.covey.management.admin;
 
+import io.covey.admin.Overrides;
 import io.covey.config.Configuration;
+import io.covey.reload.ReloadScope;
 import java.util.List;
 import java.util.Map;
 
@@ -14,6 +16,13 @@ public interface RunningSettings {
 
     /** Returns the configuration that these overrides would give, without applying it. */
     Configuration preview(Map<String, String> values);
+
+    /**
+     * Returns what the node would run after an edit of the stored overrides, without applying it.
+     *
+     * @param reloads whether the node also reads its configuration file again
+     */
+    ReloadScope preview(Overrides.Edit edit, boolean reloads);
 
     /** Overrides keys until the next restart. If any change is invalid, none is applied. */
     void change(Map<String, String> values);

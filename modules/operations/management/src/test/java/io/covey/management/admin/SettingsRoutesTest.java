@@ -2,6 +2,7 @@ package io.covey.management.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.admin.Overrides;
 import io.covey.api.ConfigurationApi;
 import io.covey.broker.rpc.ScatterGatherResult;
 import io.covey.config.Configuration;
@@ -10,6 +11,7 @@ import io.covey.config.ConfigurationLoader;
 import io.covey.management.NamedOperators;
 import io.covey.management.TestPort;
 import io.covey.management.http.ApiRouter;
+import io.covey.reload.ReloadScope;
 import io.covey.rpc.ClusterRpc;
 import io.covey.rpc.ExpectedNodes;
 import io.vertx.core.json.JsonObject;
@@ -58,6 +60,11 @@ class SettingsRoutesTest {
         @Override
         public Configuration preview(Map<String, String> values) {
             return effective();
+        }
+
+        @Override
+        public ReloadScope preview(Overrides.Edit edit, boolean reloads) {
+            return new ReloadScope(effective(), List.of());
         }
 
         @Override

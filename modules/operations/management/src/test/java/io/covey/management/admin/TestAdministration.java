@@ -6,6 +6,7 @@ import io.covey.access.AccessControl;
 import io.covey.access.AccessRules;
 import io.covey.access.DenialListener;
 import io.covey.admin.Administration;
+import io.covey.admin.Overrides;
 import io.covey.admin.RecordTransport;
 import io.covey.auth.AuthSettings;
 import io.covey.auth.AuthenticatorChain;
@@ -32,6 +33,7 @@ import io.covey.protocol.Properties;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.Connect;
+import io.covey.reload.ReloadScope;
 import io.covey.routing.ShardAddress;
 import io.covey.rpc.ExpectedNodes;
 import io.vertx.core.json.JsonObject;
@@ -183,6 +185,11 @@ final class TestAdministration implements RecordTransport, Administration.Node, 
     @Override
     public Configuration preview(Map<String, String> values) {
         return ConfigurationLoader.load(null, Map.of(), assignments, values);
+    }
+
+    @Override
+    public ReloadScope preview(Overrides.Edit edit, boolean reloads) {
+        return new ReloadScope(preview(edit.set()), List.of());
     }
 
     @Override

@@ -80,12 +80,12 @@ class UserSyncTest {
         assertThat(preview.getJsonArray("changes").getJsonObject(0).getJsonArray("fields"))
                 .containsExactly("attributes");
         assertThat(node.accepts("tcp", "ben", "other")).isTrue();
-        assertThat(connected.revocation()).isNull();
+        assertThat(connected.isOutdated()).isFalse();
 
         assertThat(apply(200, "?prune=true", smaller).getJsonArray("changes"))
                 .isEqualTo(preview.getJsonArray("changes"));
         assertThat(node.accepts("tcp", "ben", "other")).isFalse();
-        assertThat(connected.revocation()).contains("attributes have changed");
+        assertThat(connected.isOutdated()).isTrue();
         node.send(404, "GET /roles/old");
     }
 

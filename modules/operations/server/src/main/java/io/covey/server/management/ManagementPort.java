@@ -53,6 +53,7 @@ import io.covey.management.integration.SourceRoutes;
 import io.covey.management.integration.SourceTestRoutes;
 import io.covey.management.messages.PayloadViews;
 import io.covey.management.messages.PublishRoutes;
+import io.covey.management.preview.PreviewRoutes;
 import io.covey.management.query.FindingSource;
 import io.covey.management.rebalance.RebalanceRoutes;
 import io.covey.management.tenants.TenantRoutes;
@@ -374,6 +375,16 @@ public final class ManagementPort {
             all.addAll(List.of(
                     overrides,
                     new AclRoutes(administration.state(), administration.chain(), changed, LimitReader::session),
+                    new PreviewRoutes(
+                            vertx,
+                            node,
+                            rpc,
+                            roster,
+                            changed,
+                            administration.state(),
+                            administration.chain(),
+                            next -> LimitReader.withQueueLimits(
+                                    settings.buckets(), next, LimitReader.spills(settings.configuration()))),
                     unreplicated));
         }
         all.add(new GroupRoutes(vertx, node, rpc, this::effectiveConfiguration, groups::configured, overrides));

@@ -1,6 +1,7 @@
 package io.covey.server.reload;
 
 import ch.qos.logback.classic.Level;
+import io.covey.admin.Overrides;
 import io.covey.config.AccessKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
@@ -255,6 +256,21 @@ public final class Reload implements Runnable, RunningSettings {
         Configuration now = load(stored, all, values.keySet());
         requireChangeable(values.keySet());
         return now;
+    }
+
+    @Override
+    public synchronized ReloadScope preview(Overrides.Edit edit, boolean reloads) {
+        if (!reloads && edit.keys().isEmpty()) {
+            return scope;
+        }
+        Map<String, String> ofCluster = new TreeMap<>(stored);
+        ofCluster.keySet().removeAll(edit.reset());
+        ofCluster.putAll(edit.set());
+        Map<String, String> ofNode = new TreeMap<>(changes);
+        edit.keys().forEach(ofNode::remove);
+        Configuration now = load(ofCluster, ofNode, edit.set().keySet());
+        requireChangeable(edit.set().keySet());
+        return ReloadScope.of(scope.applicable(), now);
     }
 
     @Override

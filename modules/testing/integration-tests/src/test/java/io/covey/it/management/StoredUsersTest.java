@@ -9,6 +9,7 @@ import io.covey.it.CoveyCommand;
 import io.covey.it.Mqtt;
 import io.covey.it.NamedClient;
 import io.covey.it.Probe;
+import io.covey.it.Waiting;
 import io.covey.it.Wire;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,7 +71,8 @@ class StoredUsersTest {
                 covey(cluster, 0, "users", "delete", "d20001");
                 deleted.refused(NOT_AUTHORIZED);
                 covey(cluster, 0, "users", "change", "d20002", "--rule", "allow own");
-                changed.refused(NOT_AUTHORIZED);
+                Waiting.untilDone("the rule applies", () -> assertThat(changed.subscribeFor("t", 0))
+                        .isEqualTo(NOT_AUTHORIZED));
                 other.quiet();
             }
             covey(cluster, 0, "acl", "publish", "own", "--user", "d20002");

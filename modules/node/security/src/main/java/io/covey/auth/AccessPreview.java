@@ -1,0 +1,172 @@
+package io.covey.auth;
+
+import io.covey.access.AccessControl;
+import io.covey.access.ClientIdentity;
+import io.covey.access.LostAccess;
+import io.covey.auth.password.ClusterAccounts;
+import io.covey.config.Configuration;
+import io.covey.config.ListenerKeys;
+import io.covey.config.TenantKeys;
+import io.covey.connection.spi.Credential;
+import io.covey.connection.spi.IsolatedPermissions;
+import io.covey.connection.spi.Permissions;
+import io.covey.protocol.topic.Namespace;
+import io.covey.routing.Subscription;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Finds what a change of the settings, roles or users would do to a client, without applying it. Thread-safe. */
+public final class AccessPreview implements AutoCloseable {
+    private final AuthenticatorChain chain;
+    private final Tenancy tenancy;
+    private final ClusterAccounts accounts;
+    private final Function<String, ClusterAccounts.@Nullable User> changedUsers;
+    private final Configuration next;
+    private final AccessControl nextAccess;
+    private final boolean changesAcl;
+    private final Set<String> removedListeners;
+    private final Set<String> suspended;
+
+    /**
+     * What would happen to a client.
+     *
+     * @param disconnection why it could no longer connect, or null
+     * @param deniedFilter a subscription that would lose topics, or null
+     * @param deniedTopic the topic of its last publish if that would be denied, or null
+     */
+    public record Loss(@Nullable String disconnection, @Nullable String deniedFilter, @Nullable String deniedTopic) {
+        private static final Loss NONE = new Loss(null, null, null);
+    }
+
+    /** A client as it was admitted, with the permissions that it has. */
+    record Client(ClientIdentity subject, Namespace namespace, String listener, String method, Permissions active) {}
+
+    AccessPreview(
+            AuthenticatorChain chain,
+            Tenancy tenancy,
+            ClusterAccounts accounts,
+            Function<String, ClusterAccounts.@Nullable User> changedUsers,
+            Configuration next,
+            AccessControl nextAccess,
+            boolean changesAcl) {
+        this.changesAcl = changesAcl;
+        this.chain = chain;
+        this.tenancy = tenancy;
+        this.accounts = accounts;
+        this.changedUsers = changedUsers;
+        this.next = next;
+        this.nextAccess = nextAccess;
+        this.removedListeners = listenersOf(chain.configuration());
+        removedListeners.removeAll(listenersOf(next));
+        this.suspended = TenantKeys.tenantsWith(TenantKeys.SUSPENDED, next);
+    }
+
+    private static Set<String> listenersOf(Configuration configuration) {
+        return configuration.listeners().stream()
+                .map(Configuration.Listener::name)
+                .collect(Collectors.toCollection(HashSet::new));
+    }
+
+    /** Evaluates a connected client. Call it on the client's event loop. */
+    public Loss ofConnection(Credential credential, List<Subscription> subscriptions) {
+        if (!(credential instanceof ClientAdmission.AdmittedCredential admitted)) {
+            return Loss.NONE; // the broker's own client
+        }
+        Client client = admitted.describe();
+        ClientIdentity changed = changed(client);
+        String disconnection = disconnection(client, changed);
+        return disconnection == null ? compare(client, changed, subscriptions) : new Loss(disconnection, null, null);
+    }
+
+    /**
+     * Evaluates an offline session as its owner, on a listener without its own ACL. The rules and attributes that
+     * authentication would supply are unknown. Fails if the stored user cannot be read.
+     */
+    public CompletableFuture<Loss> ofSession(
+            String clientId, @Nullable String owner, List<Subscription> subscriptions) {
+        ClientIdentity claimed = new ClientIdentity(clientId, OwnerNames.userOf(owner), "", Map.of());
+        CompletableFuture<Loss> loss = new CompletableFuture<>();
+        chain.lookUp(claimed)
+                .then(
+                        () -> {
+                            Client client = new Client(
+                                    chain.withStoredRules(claimed),
+                                    Namespace.containing(clientId),
+                                    "",
+                                    "",
+                                    Permissions.ALL);
+                            ClientIdentity changed = changed(client);
+                            // A client that is refused keeps its queue.
+                            loss.complete(
+                                    nextAccess.refusal(changed, "", "") == null
+                                            ? compare(client, changed, subscriptions)
+                                            : Loss.NONE);
+                        },
+                        refused -> loss.completeExceptionally(new IllegalStateException(refused.why())));
+        return loss;
+    }
+
+    private @Nullable String disconnection(Client client, ClientIdentity changed) {
+        String listener = client.listener;
+        if (removedListeners.contains(listener)) {
+            return "its listener is removed";
+        }
+        if (client.method.isEmpty()
+                && chain.allowsAnonymous(listener)
+                && next.keys()
+                        .contains(ListenerKeys.ALLOW_ANONYMOUS.named(listener).name())
+                && !next.get(ListenerKeys.ALLOW_ANONYMOUS.named(listener))) {
+            return "its listener requires authentication";
+        }
+        if (suspended.contains(client.namespace.tenant())) {
+            return "its tenant is suspended";
+        }
+        if (client.namespace.equals(Namespace.ALL)
+                && !next.get(TenantKeys.BACKENDS).contains(changed.userName())) {
+            return "its user is no longer in tenancy.backends";
+        }
+        return nextAccess.ofListener(listener).refusal(changed, listener, client.method);
+    }
+
+    private ClientIdentity changed(Client client) {
+        ClientIdentity subject = client.subject;
+        ClusterAccounts.User before = tenancy.storedUser(subject.userName(), client.namespace, accounts::user);
+        ClusterAccounts.User after = tenancy.storedUser(subject.userName(), client.namespace, changedUsers);
+        Map<String, String> attributes = new HashMap<>(subject.attributes());
+        if (before != null) {
+            attributes.keySet().removeAll(before.attributes().keySet());
+        }
+        if (after != null) {
+            attributes.putAll(after.attributes());
+        }
+        attributes.compute(ClientIdentity.RULES, (name, previous) -> after == null ? null : after.rules());
+        return new ClientIdentity(subject.clientId(), subject.userName(), subject.address(), attributes);
+    }
+
+    private Loss compare(Client client, ClientIdentity changed, List<Subscription> subscriptions) {
+        if (!changesAcl && changed.equals(client.subject)) {
+            return Loss.NONE;
+        }
+        Permissions before = chain.access().ofListener(client.listener).simulate(client.subject, client.active);
+        Permissions after = nextAccess.ofListener(client.listener).simulate(changed, client.active);
+        return new Loss(
+                null,
+                LostAccess.ofSubscriptions(
+                        subscriptions,
+                        new IsolatedPermissions(before, client.namespace),
+                        new IsolatedPermissions(after, client.namespace)),
+                LostAccess.ofLastPublish(client.active, before, after));
+    }
+
+    @Override
+    public void close() {
+        nextAccess.close();
+    }
+}

@@ -1,0 +1,250 @@
+package io.covey.management.preview;
+
+import io.covey.admin.Administration;
+import io.covey.api.ChangeStatus.NodeError;
+import io.covey.api.ConfigurationApi;
+import io.covey.api.ConfigurationApi.ChangeEffect;
+import io.covey.api.ConfigurationApi.NodePreview;
+import io.covey.api.ConfigurationApi.PreviewRequest;
+import io.covey.api.ConfigurationApi.ProposedChange;
+import io.covey.api.Missing;
+import io.covey.api.binding.OmitIfNull;
+import io.covey.auth.AccessPreview;
+import io.covey.auth.AuthenticatorChain;
+import io.covey.broker.Node;
+import io.covey.bucket.model.BucketLimits;
+import io.covey.config.Configuration;
+import io.covey.config.ConfigurationException;
+import io.covey.management.admin.RunningSettings;
+import io.covey.management.http.ApiException;
+import io.covey.management.http.ApiRouter;
+import io.covey.management.http.ParameterCheck;
+import io.covey.management.http.Reply;
+import io.covey.management.http.Routes;
+import io.covey.management.query.RunningBroker;
+import io.covey.rpc.ClusterRpc;
+import io.covey.rpc.ExpectedNodes;
+import io.covey.rpc.RpcMethod;
+import io.covey.rpc.RpcResult;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.ext.web.Router;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The route that previews a change. Each node examines its connected clients, and the receiving node also examines the queues. */
+public final class PreviewRoutes implements Routes {
+    private static final Logger LOG = LoggerFactory.getLogger("io.covey.management.PreviewRoutes");
+    private static final RpcMethod<Request, Findings> PREVIEW =
+            new RpcMethod<>("preview-change", Request.class, Findings.class);
+
+    private final Vertx vertx;
+    private final RunningBroker broker;
+    private final ClusterRpc rpc;
+    private final ExpectedNodes roster;
+    private final Function<ProposedChange, Proposal> prepare;
+    private final Function<Configuration, BucketLimits> limits;
+
+    /** Marks this node's own broadcasts. Names are not guaranteed to be unique. */
+    private final String origin = UUID.randomUUID().toString();
+
+    private record Request(String origin, int seconds, ProposedChange change) {}
+
+    /** @param preview null if the node would reject the change, or if it has sent the request */
+    private record Findings(
+            @OmitIfNull @Nullable NodePreview preview,
+            Tally.Counts counts,
+            List<String> notEvaluated,
+            List<String> warnings,
+            @OmitIfNull @Nullable String error) {
+        static Findings none(@Nullable String error) {
+            return new Findings(null, new Tally().counts(), List.of(), List.of(), error);
+        }
+    }
+
+    /** @param limits returns the limits of the queues under a configuration */
+    public PreviewRoutes(
+            Vertx vertx,
+            RunningBroker broker,
+            ClusterRpc rpc,
+            ExpectedNodes roster,
+            RunningSettings settings,
+            Administration state,
+            AuthenticatorChain chain,
+            Function<Configuration, BucketLimits> limits) {
+        this.vertx = vertx;
+        this.broker = broker;
+        this.rpc = rpc;
+        this.roster = roster;
+        this.limits = limits;
+        this.prepare = change -> Proposal.of(change, settings, state, chain);
+        rpc.on(PREVIEW, (request, answer) -> {
+            if (request.origin().equals(origin)) {
+                answer.accept(Findings.none(null));
+            } else {
+                examine(request, false).onSuccess(answer::accept);
+            }
+        });
+    }
+
+    @Override
+    public void mount(Router router) {
+        new ApiRouter(router).on(ConfigurationApi.PREVIEW, this::preview);
+    }
+
+    private void preview(PreviewRequest query, Reply<ChangeEffect> reply) {
+        ParameterCheck.markDryRun(reply.context());
+        ProposedChange change = query.change();
+        if (change.equals(new ProposedChange(null, null, null, null, null))) {
+            throw new ApiException("the body needs settings, reset, reload, role or user");
+        }
+        Request request = new Request(origin, query.seconds(), change);
+        Promise<RpcResult<Findings>> others = Promise.promise();
+        boolean isLocal = "local".equals(change.reload());
+        if (isLocal) {
+            others.complete(new RpcResult<>(List.of(), List.of()));
+        } else {
+            rpc.ask(PREVIEW, request, 1_000 * query.seconds() + ClusterRpc.TIMEOUT_MILLIS, others::complete);
+        }
+        examine(request, true)
+                .compose(own -> others.future().map(answers -> {
+                    List<RpcResult.Response<Findings>> all = new ArrayList<>(answers.responses());
+                    all.add(0, new RpcResult.Response<>(roster.describe(rpc.nodeName()), own));
+                    RpcResult<Findings> result = new RpcResult<>(all, answers.silent());
+                    return merge(result, isLocal ? List.of() : roster.down(result));
+                }))
+                .onComplete(reply::send, reply::fail);
+    }
+
+    private static ChangeEffect merge(RpcResult<Findings> result, List<String> down) {
+        Tally total = new Tally();
+        List<NodePreview> nodes = new ArrayList<>();
+        List<NodeError> failed = new ArrayList<>();
+        Set<String> notEvaluated = new TreeSet<>();
+        Set<String> warnings = new LinkedHashSet<>();
+        for (RpcResult.Response<Findings> response : result.responses()) {
+            Findings findings = response.body();
+            total.add(findings.counts());
+            notEvaluated.addAll(findings.notEvaluated());
+            warnings.addAll(findings.warnings());
+            if (findings.error() != null) {
+                failed.add(new NodeError(response.node(), findings.error()));
+            } else if (findings.preview() != null) {
+                nodes.add(findings.preview());
+            }
+        }
+        Tally.Counts counts = total.counts();
+        return new ChangeEffect(
+                counts.disconnected(),
+                counts.denied(),
+                counts.messages(),
+                counts.queues(),
+                counts.examples(),
+                counts.complete() && result.silent().isEmpty(),
+                List.copyOf(notEvaluated),
+                List.copyOf(warnings),
+                nodes,
+                failed,
+                Missing.ofNodes(result.silent()).withNodes(down));
+    }
+
+    /** Returns a future that never fails. */
+    private Future<Findings> examine(Request request, boolean withQueues) {
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(request.seconds());
+        Context context = vertx.getOrCreateContext();
+        return vertx.executeBlocking(() -> prepare.apply(request.change()))
+                .compose(proposal -> {
+                    Tally tally = new Tally();
+                    return Future.join(
+                                    examineConnections(context, proposal, deadlineNanos, tally),
+                                    withQueues
+                                            ? examineQueues(context, proposal, deadlineNanos, tally)
+                                            : Future.succeededFuture())
+                            .onComplete(done -> proposal.close())
+                            .map(done -> new Findings(
+                                    new NodePreview(
+                                            rpc.nodeName(),
+                                            proposal.changed(),
+                                            proposal.after().restartRequired()),
+                                    tally.counts(),
+                                    proposal.notEvaluated(),
+                                    proposal.warnings(),
+                                    null));
+                })
+                .otherwise(failure -> {
+                    if (!(failure instanceof ConfigurationException)) {
+                        LOG.error("a preview failed with an internal error", failure);
+                    }
+                    return Findings.none(String.valueOf(failure.getMessage()));
+                });
+    }
+
+    private Future<?> examineConnections(Context context, Proposal proposal, long deadlineNanos, Tally tally) {
+        AccessPreview access = proposal.access();
+        Node node = broker.serving();
+        if (access == null || node == null) {
+            return Future.succeededFuture();
+        }
+        CompletableFuture<Boolean> visited = new CompletableFuture<>();
+        node.visitClients(
+                (clientId, credential, subscriptions) -> {
+                    if (System.nanoTime() - deadlineNanos > 0) {
+                        tally.markIncomplete();
+                    } else {
+                        tally.addClient(clientId, access.ofConnection(credential, subscriptions));
+                    }
+                },
+                () -> visited.complete(true));
+        return untilDeadline(context, visited, deadlineNanos, tally);
+    }
+
+    private Future<?> examineQueues(Context context, Proposal proposal, long deadlineNanos, Tally tally) {
+        BucketLimits before = limits.apply(proposal.before()).forTrimming();
+        BucketLimits after = limits.apply(proposal.after().applicable()).forTrimming();
+        boolean lowers =
+                after.queueMessagesMax() < before.queueMessagesMax() || after.queueBytesMax() < before.queueBytesMax();
+        if (!lowers && !proposal.mayDeny()) {
+            return Future.succeededFuture();
+        }
+        Node node = broker.serving();
+        if (node == null) {
+            tally.markIncomplete();
+            return Future.succeededFuture();
+        }
+        CompletableFuture<Boolean> scanned = new CompletableFuture<>();
+        new QueueScan(
+                        context,
+                        node,
+                        proposal.mayDeny() ? proposal.access() : null,
+                        lowers ? after : null,
+                        deadlineNanos,
+                        tally)
+                .run()
+                .onSuccess(done -> scanned.complete(true));
+        return untilDeadline(context, scanned, deadlineNanos, tally);
+    }
+
+    /** A node that leaves the cluster during a scan never finishes it. */
+    private static Future<?> untilDeadline(
+            Context context, CompletableFuture<Boolean> scan, long deadlineNanos, Tally tally) {
+        long nanos = deadlineNanos - System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
+        return Future.fromCompletionStage(scan.completeOnTimeout(false, nanos, TimeUnit.NANOSECONDS), context)
+                .onSuccess(finished -> {
+                    if (!finished) {
+                        tally.markIncomplete();
+                    }
+                });
+    }
+}

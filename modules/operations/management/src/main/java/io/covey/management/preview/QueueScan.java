@@ -1,0 +1,140 @@
+package io.covey.management.preview;
+
+import io.covey.auth.AccessPreview;
+import io.covey.broker.Node;
+import io.covey.broker.query.QueryCallback;
+import io.covey.broker.query.QueryPage;
+import io.covey.bucket.command.Command;
+import io.covey.bucket.command.Result;
+import io.covey.bucket.command.Result.SessionSummary;
+import io.covey.bucket.command.SessionFilter;
+import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.SessionKind;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the sessions with queued messages page by page, and counts the messages that a change would drop. Confined to its context. */
+final class QueueScan {
+    private static final int PAGE_SESSIONS = 1_000;
+    private static final int PAGE_MILLIS = 2_000;
+    private static final SessionFilter QUEUED =
+            new SessionFilter("*", List.of(), SessionFilter.ConnectionState.ANY, true, false, 0);
+
+    private final Context context;
+    private final Node node;
+    private final @Nullable AccessPreview access;
+    private final @Nullable BucketLimits lowered;
+    private final long deadlineNanos;
+    private final Tally tally;
+    private final Promise<Void> done = Promise.promise();
+
+    /**
+     * @param access null if the change denies no subscription
+     * @param lowered the limits to which the queues would be trimmed, or null if they are not lower
+     */
+    QueueScan(
+            Context context,
+            Node node,
+            @Nullable AccessPreview access,
+            @Nullable BucketLimits lowered,
+            long deadlineNanos,
+            Tally tally) {
+        this.context = context;
+        this.node = node;
+        this.access = access;
+        this.lowered = lowered;
+        this.deadlineNanos = deadlineNanos;
+        this.tally = tally;
+    }
+
+    /** Returns a future that never fails. What cannot be examined makes the tally incomplete. */
+    Future<Void> run() {
+        read("");
+        return done.future();
+    }
+
+    private void read(String after) {
+        node.findClients(QUEUED, after, PAGE_SESSIONS, PAGE_MILLIS, new QueryCallback<>() {
+            @Override
+            public void found(QueryPage<SessionSummary> page) {
+                context.runOnContext(turn -> examine(page));
+            }
+
+            @Override
+            public void unavailable(String reason) {
+                context.runOnContext(turn -> stop());
+            }
+        });
+    }
+
+    private void stop() {
+        tally.markIncomplete();
+        done.complete();
+    }
+
+    private void examine(QueryPage<SessionSummary> page) {
+        Future.join(page.first().stream().map(this::examine).toList()).onComplete(examined -> {
+            if (examined.failed() || !page.missing().isEmpty()) {
+                tally.markIncomplete();
+            }
+            if (page.next() == null) {
+                done.complete();
+            } else if (System.nanoTime() - deadlineNanos > 0) {
+                stop();
+            } else {
+                read(page.next());
+            }
+        });
+    }
+
+    private Future<?> examine(SessionSummary session) {
+        String clientId = session.clientId();
+        SessionKind kind = SessionKind.of(clientId);
+        if (access == null || kind != SessionKind.CLIENT) {
+            if (kind.isEvictable()) {
+                countExcess(session);
+            }
+            return Future.succeededFuture();
+        }
+        CompletableFuture<@Nullable Result> described = new CompletableFuture<>();
+        node.command(clientId, new Command.DescribeSession(clientId), described::complete);
+        return Future.fromCompletionStage(described, context).compose(result -> {
+            if (!(result instanceof Result.SessionDescribed found)) {
+                return Future.failedFuture("the partition did not respond");
+            }
+            Result.SessionDescription details = found.session();
+            return details == null
+                    ? Future.succeededFuture()
+                    : Future.fromCompletionStage(
+                                    access.ofSession(clientId, details.user(), details.subscriptions()), context)
+                            .onSuccess(loss -> count(session, loss));
+        });
+    }
+
+    private void count(SessionSummary session, AccessPreview.Loss loss) {
+        if (loss.deniedFilter() == null) {
+            countExcess(session);
+            return;
+        }
+        tally.addDeniedQueue(session.queueMessages());
+        if (!session.connected()) { // the node of a connected client counts it
+            tally.addClient(session.clientId(), loss);
+        }
+    }
+
+    /** Assumes that the messages of a queue have the same size. */
+    private void countExcess(SessionSummary session) {
+        if (lowered != null) {
+            double fitting =
+                    (double) lowered.queueBytesMax() / Math.max(1, session.queueBytes()) * session.queueMessages();
+            long excess = session.queueMessages() - Math.min(lowered.queueMessagesMax(), (long) fitting);
+            if (excess > 0) {
+                tally.addLongQueue(session.clientId(), excess);
+            }
+        }
+    }
+}
