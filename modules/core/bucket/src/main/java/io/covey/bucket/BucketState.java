@@ -269,7 +269,7 @@ public final class BucketState {
             case FINISH_OUTBOX -> finishOutbox((Command.FinishOutbox) command, nowMillis);
             case DESCRIBE_SESSION -> connections.describe((Command.DescribeSession) command);
             case COMPLETE_TAKEOVER -> sessions.settle((Command.CompleteTakeover) command);
-            case BIND_SESSION -> connections.bind((MaintenanceCommand.BindSession) command, nowMillis);
+            case BIND_SESSION -> connections.bind((Command.BindSession) command, nowMillis);
             case READ_NODES -> new Result.NodeList(nodes().boxed().toList());
             case APPEND_TO_SINKS -> appendToSinks((Command.AppendToSinks) command, nowMillis);
             case CHOOSE_PATHS -> sinks.choosePaths((Command.ChoosePaths) command, nowMillis);

@@ -1052,6 +1052,33 @@ public sealed interface Command {
         }
     }
 
+    /**
+     * Gives a client's session to another user. Returns {@link Result.Done}, or {@link Result.Fenced} if there is no
+     * such session.
+     *
+     * @param user the new owner, or {@link OpenSession#ANONYMOUS} for the next user who connects
+     */
+    record BindSession(String clientId, String user) implements Command {
+        @Override
+        public CommandType type() {
+            return CommandType.BIND_SESSION;
+        }
+
+        @Override
+        public int formatMin() {
+            return FormatVersion.OWNERS;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(clientId).string(user);
+        }
+
+        static BindSession read(ByteReader in) {
+            return new BindSession(in.string(), in.string());
+        }
+    }
+
     /** Reads the details of one session for the management API. */
     record DescribeSession(String clientId) implements Command {
         @Override

@@ -279,7 +279,7 @@ public enum CommandType {
             case START_MOVE -> MaintenanceCommand.StartMove.read(in);
             case APPEND_MOVED -> MaintenanceCommand.AppendMoved.read(in);
             case FINISH_MOVE -> MaintenanceCommand.FinishMove.read(in);
-            case BIND_SESSION -> MaintenanceCommand.BindSession.read(in);
+            case BIND_SESSION -> Command.BindSession.read(in);
             case PURGE_OLDEST -> MaintenanceCommand.PurgeOldest.read(in);
             case READ_QUEUE_AFTER -> MaintenanceCommand.ReadQueueAfter.read(in);
             case READ_DELAYED -> MaintenanceCommand.ReadDelayed.read(in);

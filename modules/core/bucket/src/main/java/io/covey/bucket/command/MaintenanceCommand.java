@@ -271,33 +271,6 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
     }
 
     /**
-     * Gives a client's session to another user. Returns {@link Result.Done}, or {@link Result.Fenced} if there is no
-     * such session.
-     *
-     * @param user the new owner, or {@link OpenSession#ANONYMOUS} for the next user who connects
-     */
-    record BindSession(String clientId, String user) implements MaintenanceCommand {
-        @Override
-        public CommandType type() {
-            return CommandType.BIND_SESSION;
-        }
-
-        @Override
-        public int formatMin() {
-            return FormatVersion.OWNERS;
-        }
-
-        @Override
-        public void write(ByteWriter out) {
-            out.string(clientId).string(user);
-        }
-
-        static BindSession read(ByteReader in) {
-            return new BindSession(in.string(), in.string());
-        }
-    }
-
-    /**
      * Takes up to {@code max} of a session's oldest messages into an {@link OutboxEffect.MoveMessages}, unless the
      * session already has one. Returns {@link Result.MoveStarted} or {@link Result.QueueOnDisk}.
      *

@@ -92,7 +92,7 @@ public final class SessionCommands {
     }
 
     /** Changes the user who may open a session. A connection that has the session keeps it. */
-    public Result bind(MaintenanceCommand.BindSession bind, long nowMillis) {
+    public Result bind(Command.BindSession bind, long nowMillis) {
         SessionState session = sessions.findUnexpired(bind.clientId(), nowMillis);
         if (session == null || session.kind() != SessionKind.CLIENT) {
             return EmptyResults.FENCED;

@@ -151,7 +151,7 @@ class BatchCodecTest {
             command = i % 23 == 0 ? random.maintenance() : command;
             command = i % 31 == 0 ? random.prepare() : command;
             // last, because they raise the format
-            command = i == BATCHES - 1 ? new MaintenanceCommand.BindSession("c0", "ann") : command;
+            command = i == BATCHES - 1 ? new Command.BindSession("c0", "ann") : command;
             command = i > BATCHES - 100 && i % 3 == 0 ? random.move(i, i) : command;
             if (i % 7 == 0 && command instanceof Command.Append plain) {
                 command = i % 2 == 0

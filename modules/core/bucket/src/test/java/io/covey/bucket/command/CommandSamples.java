@@ -54,7 +54,7 @@ final class CommandSamples extends Samples<Command> {
                 "aliases",
                 new Command.OpenSession("c", SHARD, true, 303, 304, null, 0, defaults, "u", null, List.of("a", "b")));
         add("all", new Command.OpenSession("c", SHARD, true, 303, 304, null, 0, LIMITS, "u", CLIENT, List.of("a")));
-        add(new MaintenanceCommand.BindSession("c", "u"));
+        add(new Command.BindSession("c", "u"));
         add(new Command.CloseSession("c", 301, -1, true, 302));
         add("reason", new Command.CloseSession("c", 301, 302, false, -1, "r"));
         add(new Command.CompleteTakeover("c", 301));

@@ -141,9 +141,9 @@ class SessionBindingTest {
         createOffline("ann");
         bucket.publish("t", "queued");
 
-        assertThat(bucket.<Result>answer(new MaintenanceCommand.BindSession("c", "bob")))
+        assertThat(bucket.<Result>answer(new Command.BindSession("c", "bob")))
                 .isInstanceOf(Result.Done.class);
-        assertThat(bucket.<Result>answer(new MaintenanceCommand.BindSession("unknown", "bob")))
+        assertThat(bucket.<Result>answer(new Command.BindSession("unknown", "bob")))
                 .isInstanceOf(Result.Fenced.class);
         bucket.restart();
 

@@ -1,5 +1,6 @@
 package io.covey.management.clients;
 
+import io.covey.bucket.command.Command;
 import io.covey.api.ClientsApi.ClientError;
 import io.covey.api.Missing;
 import io.covey.api.confirm.Effect;
@@ -333,7 +334,7 @@ final class ClientActions {
         Context own = vertx.getOrCreateContext();
         node.command(
                 clientId,
-                new MaintenanceCommand.BindSession(clientId, local),
+                new Command.BindSession(clientId, local),
                 result -> own.runOnContext(back -> {
                     if (result == null) {
                         done.accept("the client's partition is not responding");
