@@ -119,9 +119,7 @@ public final class RandomCommands {
         String clientId = CLIENTS[random.nextInt(CLIENTS.length)];
         String user = random.nextBoolean() ? "ann" : "bob";
         return switch (random.nextInt(3)) {
-            case 0 ->
-                new Command.BindSession(
-                        clientId, random.nextInt(4) == 0 ? Command.OpenSession.ANONYMOUS : user);
+            case 0 -> new Command.BindSession(clientId, random.nextInt(4) == 0 ? Command.OpenSession.ANONYMOUS : user);
             case 1 ->
                 new Command.OpenSession(
                         clientId,

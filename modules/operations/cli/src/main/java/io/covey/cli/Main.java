@@ -36,7 +36,7 @@ import io.covey.config.ConfigurationLoader;
 import io.covey.config.Spelling;
 import io.covey.observability.BuildInfo;
 import io.covey.server.ServerProcess;
-import io.covey.server.settings.UpgradeNotes;
+import io.covey.server.UpgradeNotes;
 import io.covey.storage.StorageException;
 import io.covey.wire.AddressMissingException;
 import io.covey.wire.ListenerFailure;

@@ -4,7 +4,6 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.EventCommand;
-import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.event.EventRecorder;
 import io.covey.bucket.memory.MemoryAccount;

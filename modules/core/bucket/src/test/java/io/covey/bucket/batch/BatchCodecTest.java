@@ -168,6 +168,7 @@ class BatchCodecTest {
                     && !(command instanceof Command.AppendToSinks)
                     && !(command instanceof Command.ChoosePaths)
                     && !(command instanceof Command.PrepareSession)
+                    && !(command instanceof Command.BindSession)
                     && !(command instanceof Command.Reconcile)
                     && !(command instanceof SharedCommand)
                     && !(command instanceof MaintenanceCommand)) {

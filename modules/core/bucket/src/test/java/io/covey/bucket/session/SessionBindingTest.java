@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.bucket.TestBucket;
 import io.covey.bucket.command.Command;
-import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueLimits;
@@ -141,8 +140,7 @@ class SessionBindingTest {
         createOffline("ann");
         bucket.publish("t", "queued");
 
-        assertThat(bucket.<Result>answer(new Command.BindSession("c", "bob")))
-                .isInstanceOf(Result.Done.class);
+        assertThat(bucket.<Result>answer(new Command.BindSession("c", "bob"))).isInstanceOf(Result.Done.class);
         assertThat(bucket.<Result>answer(new Command.BindSession("unknown", "bob")))
                 .isInstanceOf(Result.Fenced.class);
         bucket.restart();

@@ -62,7 +62,7 @@ public final class ChangePreview {
             if (isAwaited()) {
                 throw failed;
             }
-            // A script goes on whatever the preview says, also on a node that a rolling upgrade has not reached yet.
+            // A script continues whatever the preview says, also on a node that a rolling upgrade has not reached yet.
             int status = change.make();
             System.err.println("covey: the effect could not be previewed: " + failed.getMessage());
             return status;

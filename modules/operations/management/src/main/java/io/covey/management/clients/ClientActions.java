@@ -1,6 +1,5 @@
 package io.covey.management.clients;
 
-import io.covey.bucket.command.Command;
 import io.covey.api.ClientsApi.ClientError;
 import io.covey.api.Missing;
 import io.covey.api.confirm.Effect;
@@ -9,6 +8,7 @@ import io.covey.broker.operator.SessionCallback;
 import io.covey.broker.operator.SessionReport;
 import io.covey.broker.query.QueryCallback;
 import io.covey.broker.query.QueryPage;
+import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionSelection;

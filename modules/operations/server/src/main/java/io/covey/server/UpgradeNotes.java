@@ -1,0 +1,146 @@
+package io.covey.server;
+
+import io.covey.config.AccessKeys;
+import io.covey.config.AuthKeys;
+import io.covey.config.ClusterKeys;
+import io.covey.config.Configuration;
+import io.covey.config.Key;
+import io.covey.config.ListenerKeys;
+import io.covey.config.ManagementKeys;
+import io.covey.config.OidcKeys;
+import io.covey.config.SinkKeys;
+import io.covey.config.SourceKeys;
+import io.covey.config.TargetKeys;
+import io.covey.config.TenantKeys;
+import io.covey.server.management.ClientRestrictions;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Names the settings whose default has changed since the previous release, if the change can affect a configuration.
+ * {@code covey check} prints them before an upgrade. Each note ends with the step of the changelog.
+ */
+public final class UpgradeNotes {
+    private static final String PREFIX = "Upgrading from 0.5: ";
+    private static final Pattern SINGLE_LEVEL = Pattern.compile("\\$\\{(?!topic})[^}]*(?<!/#)}");
+    private static final Pattern JSON_TEMPLATE = Pattern.compile("(?s)^\\s*[\\[{].*\\$\\{");
+
+    private static final List<Note> NOTES = List.of(
+            new Note(
+                    configuration -> identifiesClients(configuration) && !configuration.isSet(AuthKeys.BIND_SESSIONS),
+                    "auth.bind-sessions now defaults to true, so a session belongs to the first user who opens it; if user"
+                            + " names rotate, set auth.session-owner"),
+            new Note(
+                    configuration -> !hasNodeWideRules(configuration)
+                            && (identifiesClients(configuration) || configuration.isSet(AccessKeys.RULES))
+                            && !configuration.isSet(AccessKeys.ALLOW_WITHOUT_RULES),
+                    "once any role or rule exists, or access.rules is empty, clients without rules are refused; stored users"
+                            + " get the role unrestricted, but others need a role or access.allow-without-rules=true"),
+            new Note(
+                    configuration -> !hasNodeWideRules(configuration)
+                            && !configuration.get(AccessKeys.OPEN_EVENTS)
+                            && !configuration.isSet(AccessKeys.OPEN_EVENTS),
+                    "access.open-events now defaults to false here; clients that read client events or delivery receipts"
+                            + " need a rule for $events/#, or access.open-events=true"),
+            new Note(
+                    configuration ->
+                            hasNodeWideRules(configuration) || ofAnyListener(configuration, ListenerKeys.ACCESS_FILE),
+                    "with access.rules or another ACL, a $share group admits only the user of its first member and that"
+                            + " user's roles; other workers, and those of a newly declared group, need the rule 'allow"
+                            + " subscribe $share/NAME/#'"),
+            new Note(
+                    configuration -> !configuration.get(TenantKeys.ATTRIBUTE).isEmpty()
+                            && !configuration.isSet(TenantKeys.REQUIRED),
+                    "tenancy.required now defaults to true with tenancy.attribute, so a client without a tenant is refused; add its user to"
+                            + " tenancy.backends, or set tenancy.required=false"),
+            new Note(
+                    configuration -> hasJwt(configuration) && !configuration.isSet(AuthKeys.JWT_REQUIRE_EXPIRY),
+                    "a JWT without the claim exp is now rejected; if devices have such tokens, set auth.jwt.require-expiry=false"),
+            new Note(
+                    configuration -> hasJwt(configuration) && !configuration.isSet(AuthKeys.JWT_ALLOW_SUPERUSER),
+                    "the JWT claim is_superuser no longer bypasses the ACL; if clients rely on it, set auth.jwt.allow-superuser=true"),
+            new Note(
+                    UpgradeNotes::losesLocalTrust,
+                    "management.trust-local now defaults to auto, so local requests need credentials here; run covey as the node's user or root, give scripts a token from `covey tokens create`, and sign in with `covey dashboard`"),
+            new Note(
+                    configuration -> configuration.get(ClusterKeys.ENABLED)
+                            && !configuration.isSet(ClusterKeys.ENCRYPTION)
+                            && configuration.isSet(ClusterKeys.SECRET),
+                    "cluster.encryption now defaults to permissive, so upgraded nodes encrypt their traffic, which costs CPU time; cluster.encryption=disabled keeps plaintext"),
+            new Note(
+                    configuration -> ofAnyListener(configuration, ListenerKeys.CLIENT_CA_FILE),
+                    "a listener with client-ca-file now rejects every certificate that `openssl verify -purpose sslclient` rejects; test a device's certificate that way, and put all partitions of a CRL into crl-file"),
+            new Note(
+                    configuration -> configuration.listeners().stream()
+                            .anyMatch(listener -> listener.type().endsWith("websocket")
+                                    && configuration.get(ListenerKeys.ALLOW_ANONYMOUS.named(listener.name()))
+                                    && configuration
+                                            .get(ListenerKeys.ALLOWED_ORIGINS.named(listener.name()))
+                                            .isEmpty()),
+                    "a WebSocket listener now refuses anonymous clients in web pages of other origins; list those in listeners.NAME.allowed-origins"),
+            new Note(
+                    configuration -> templates(configuration, TargetKeys.TOPIC, SourceKeys.TOPIC)
+                            .anyMatch(SINGLE_LEVEL.asPredicate()),
+                    "in the topic of a republish sink or a source, a value with / now makes its row a dead letter; to allow levels, write the placeholder as ${NAME/#}"),
+            new Note(
+                    configuration -> templates(configuration, SinkKeys.PAYLOAD, SourceKeys.PAYLOAD)
+                            .anyMatch(JSON_TEMPLATE.asPredicate()),
+                    "in the JSON payload of a republish sink or a source, values are now escaped; remove any escaping that the rule does"));
+
+    private record Note(Predicate<Configuration> applies, String text) {}
+
+    private UpgradeNotes() {}
+
+    /** Returns the notes that apply to a configuration. */
+    public static List<String> of(Configuration configuration) {
+        return NOTES.stream()
+                .filter(note -> note.applies.test(configuration))
+                .map(note -> PREFIX + note.text)
+                .toList();
+    }
+
+    private static boolean identifiesClients(Configuration configuration) {
+        return configuration.listeners().stream()
+                        .anyMatch(listener -> !configuration.get(ListenerKeys.ALLOW_ANONYMOUS.named(listener.name())))
+                || !configuration.get(AccessKeys.OPEN_EVENTS);
+    }
+
+    private static boolean hasNodeWideRules(Configuration configuration) {
+        return !configuration.get(AccessKeys.RULES).isEmpty()
+                || !configuration.get(AccessKeys.FILE).isEmpty()
+                || !configuration.get(AccessKeys.HTTP_URL).isEmpty();
+    }
+
+    private static boolean ofAnyListener(Configuration configuration, Key<String> key) {
+        return configuration.listeners().stream()
+                .anyMatch(listener ->
+                        !configuration.get(key.named(listener.name())).isEmpty());
+    }
+
+    private static boolean hasJwt(Configuration configuration) {
+        return !configuration.get(AuthKeys.JWT_KEY_FILE).isEmpty()
+                || !configuration.get(AuthKeys.JWT_JWKS_URL).isEmpty();
+    }
+
+    /** Single sign-on has always turned the trust off. */
+    private static boolean losesLocalTrust(Configuration configuration) {
+        return !configuration.isSet(ManagementKeys.TRUST_LOCAL)
+                && configuration.get(OidcKeys.ISSUER).isEmpty()
+                && (!ClientRestrictions.configured(configuration).isEmpty()
+                        || configuration.isSet(ManagementKeys.USERS_FILE)
+                        || configuration.isSet(ManagementKeys.TOKENS_FILE));
+    }
+
+    private static Stream<String> templates(Configuration configuration, Key<String> ofSink, Key<String> ofSource) {
+        return Stream.concat(
+                        configuration.names("sinks").stream()
+                                .filter(name -> configuration
+                                        .get(SinkKeys.TYPE.named(name))
+                                        .equals("republish"))
+                                .map(ofSink::named),
+                        configuration.names("sources").stream().map(ofSource::named))
+                .map(configuration::get);
+    }
+}

@@ -1,0 +1,46 @@
+package io.covey.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.covey.config.ConfigurationLoader;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class UpgradeNotesTest {
+    private static List<String> notes(String settings) {
+        return UpgradeNotes.of(ConfigurationLoader.load(null, Map.of(), List.of(settings.split(" & "))));
+    }
+
+    @Test
+    void anAnonymousNodeNeedsNoStep() {
+        assertThat(notes("node.name=a")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+auth.password-file=p | auth.bind-sessions=true | auth.bind-sessions now
+auth.password-file=p | access.rules=allow all | clients without rules
+auth.password-file=p | access.open-events=true | access.open-events now
+auth.password-file=p | management.trust-local=true | management.trust-local now
+management.users-file=u | management.trust-local=false | management.trust-local now
+access.rules=allow all | access.rules= | $share/NAME/#
+tenancy.attribute=site | tenancy.required=true | tenancy.required now
+auth.jwt.key-file=k | auth.jwt.require-expiry=true | the claim exp
+auth.jwt.key-file=k | auth.jwt.allow-superuser=false | is_superuser
+cluster.enabled=true & cluster.secret=0123456789abcdef0123456789abcdef | cluster.encryption=required | cluster.encryption now
+listeners.s.port=8883 & listeners.s.client-ca-file=ca | listeners.s.client-ca-file= | openssl verify
+listeners.w.type=websocket & listeners.w.port=8080 | listeners.w.allowed-origins=* | allowed-origins
+sinks.r.type=republish & sinks.r.topic=a/${id} | sinks.r.topic=${topic}/${id/#} | dead letter
+sinks.r.type=republish & sinks.r.payload=[${v}] | sinks.r.payload=${v} | now escaped
+""")
+    void aNoteAppearsUntilItsStepIsTaken(String settings, String step, String note) {
+        assertThat(notes(settings)).anyMatch(each -> each.contains(note));
+        assertThat(notes(settings + " & " + step)).noneMatch(each -> each.contains(note));
+    }
+}
