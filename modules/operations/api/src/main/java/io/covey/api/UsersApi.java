@@ -35,8 +35,8 @@ public final class UsersApi {
             .id("putUsersUser")
             .summary("Create a user, or change its password, rules, roles or attributes")
             .description(
-                    "Omitted fields keep their values. Connected clients get the new rules, and are disconnected only if they may no longer connect.")
-            .error(412, "If-Match does not have the current version")
+                    "Omitted fields keep their values. With the header If-None-Match: *, an existing user is not changed. Connected clients get the new rules, and are disconnected only if they may no longer connect.")
+            .error(412, "If-Match does not have the current version, or the user exists despite If-None-Match")
             .build(UserUpdate.class, UserSaved.class);
 
     public static final Endpoint<UserPath, ChangeStatus> DELETE = Endpoint.delete("/api/v1/users/{user}")

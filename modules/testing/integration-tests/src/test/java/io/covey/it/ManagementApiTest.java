@@ -126,13 +126,20 @@ class ManagementApiTest {
         ask(1, "PUT", "/roles/documented", "{\"rules\": []}");
         ask(1, "PUT", "/users/documented", "{\"noPassword\": true}");
         ask(1, "PUT", "/groups/copy", "{\"filter\": \"copy/jobs\"}");
+        probe.client("delaying").publish("$delayed/3600/" + topic, "later", 1);
+        String delayed = get(1, "/delayed?filter=" + encoded(topic))
+                .getJsonArray("messages")
+                .getJsonObject(0)
+                .getString("id");
         assertThat(document.jsonQueries()).hasSizeGreaterThan(12).allSatisfy(path -> {
             String real = path.replace("{clientId}", encoded(probe.id("documented")))
                     .replace("{name}", "copy")
+                    .replace("{id}", delayed)
                     .replaceAll("\\{(user|role)}", "documented")
                     .substring("/api/v1".length());
             get(1, real + "?" + samples.getOrDefault(path, ""));
         });
+        ask(1, "DELETE", "/delayed/" + delayed, "");
     }
 
     @Test

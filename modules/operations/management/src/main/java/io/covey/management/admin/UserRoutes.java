@@ -190,10 +190,13 @@ public final class UserRoutes implements Routes {
             throw new ApiException("the body must be a JSON object with the password, such as {\"password\": \"...\"}");
         }
         EntityTags.IfMatch condition = EntityTags.ifMatch(reply.context());
+        boolean createsOnly = EntityTags.createsOnly(reply.context());
         requests.change(
                 reply,
                 notes -> {
-                    save(describe(request.user(), condition), fields, notes);
+                    Users.Entry before = describe(request.user(), condition);
+                    EntityTags.requireAbsent(createsOnly && before.exists(), "the user '" + request.user() + "'");
+                    save(before, fields, notes);
                     return chain.allowsAnonymous();
                 },
                 UserSaved::new);

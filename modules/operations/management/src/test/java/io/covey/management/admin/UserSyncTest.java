@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.covey.connection.spi.Credential;
 import io.covey.protocol.QoS;
 import io.vertx.core.json.JsonObject;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -87,6 +88,37 @@ class UserSyncTest {
         assertThat(node.accepts("tcp", "ben", "other")).isFalse();
         assertThat(connected.isOutdated()).isTrue();
         node.send(404, "GET /roles/old");
+    }
+
+    @Test
+    void aConfirmedPruningDeletesOnlyWhatItsDryRunHasListed() throws Exception {
+        node.start("auth.allow-anonymous=false");
+        apply(200, "", FILE);
+        String smaller = FILE.replaceAll("(?m)^.*ben.*\n", "");
+        String confirmed = "?prune=true&confirm="
+                + apply(200, "?prune=true&dryRun=true", smaller)
+                        .getJsonObject("effect")
+                        .getString("confirm");
+        node.send(200, "PUT /users/late {'password':'new'}");
+
+        assertThat(apply(412, confirmed, smaller).getString("error")).contains("2 users instead of 1");
+        assertThat(node.accepts("tcp", "ben", "other")).isTrue();
+
+        node.send(200, "DELETE /users/late");
+        assertThat(counts(apply(200, confirmed, smaller), "users")).isEqualTo("[0, 0, 1, 1]");
+    }
+
+    @Test
+    void aRequestThatOnlyCreatesReplacesNothing() throws Exception {
+        node.start("auth.allow-anonymous=false");
+        for (String path : List.of("/roles/meter", "/users/ann")) {
+            String put =
+                    "PUT " + path + " {'rules':['allow X']" + (path.contains("users") ? ",'password':'secret'}" : "}");
+            node.send(200, put.replace("X", "first"), "If-None-Match", "*");
+
+            node.send(412, put.replace("X", "second"), "If-None-Match", "*");
+            assertThat(node.send(200, "GET " + path).encode()).contains("allow first");
+        }
     }
 
     @Test

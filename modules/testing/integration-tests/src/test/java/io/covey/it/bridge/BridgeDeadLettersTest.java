@@ -14,6 +14,7 @@ import io.covey.it.ProbeTarget;
 import io.covey.it.Waiting;
 import io.covey.it.Wire;
 import io.covey.testkit.LoopbackPorts;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -60,7 +61,14 @@ class BridgeDeadLettersTest {
                 mosquitto.stop(); // the replayed messages stay in the bridge's queue
                 assertThat(covey("--replay", "--limit=230")).contains("230 dead letters replayed");
                 awaitCounts(node, 230, 20);
-                assertThat(covey("--purge")).contains("20 dead letters purged");
+                assertThat(node.delete("/api/v1/sessions?match=*")).contains("\"ended\" : 0");
+                node.post("/api/v1/clients/actions?clientId=*&state=offline", "{\"action\": \"end\"}");
+                node.post("/api/v1/clients/actions?clientId=hub", "{\"action\": \"purge\"}");
+                awaitCounts(node, 230, 20);
+                String token = new JsonObject(covey("--purge", "--dry-run", "--json"))
+                        .getJsonObject("effect")
+                        .getString("confirm");
+                assertThat(covey("--purge", "--confirm", token)).contains("20 dead letters purged");
                 assertThat(node.get(PATH)).doesNotContain("x/");
                 assertIdIsReserved(address, "$bridge/removed/dead-letters");
             } finally {

@@ -10,6 +10,7 @@ import io.covey.it.NumberedBacklog;
 import io.covey.it.ReleasedDataTest;
 import io.covey.it.Waiting;
 import io.covey.testkit.LoopbackPorts;
+import io.vertx.core.json.JsonObject;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -79,7 +80,13 @@ class QueuesOnDiskTest {
         node = start(restored);
         plain.consumeAll(node);
         shared.consumeAll(node);
-        node.post("/api/v1/clients/actions?clientId=purged", "{\"action\":\"purge\"}");
+        String purge = "/api/v1/clients/actions?clientId=purged&";
+        JsonObject preview =
+                new JsonObject(node.post(purge + "dryRun=true", "{\"action\":\"purge\"}")).getJsonObject("effect");
+        JsonObject purged = new JsonObject(
+                        node.post(purge + "confirm=" + preview.getString("confirm"), "{\"action\":\"purge\"}"))
+                .getJsonObject("effect");
+        assertThat(purged.getJsonObject("counts")).isEqualTo(preview.getJsonObject("counts"));
         assertThat(node.get("/api/v1/sessions/purged").replace(" ", "")).contains("\"messages\":0,");
         Waiting.until("the space is free again", () -> queueFileBytes(restored) == 0);
     }

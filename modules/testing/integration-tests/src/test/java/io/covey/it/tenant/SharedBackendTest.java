@@ -139,6 +139,7 @@ class SharedBackendTest {
                 .isZero();
         assertThat(covey("status")).contains("clients without a tenant");
         assertThat(covey("tenants", "beta", "--adopt", "meter-*")).contains("moved into beta: 1");
+        covey("client", "$tenants/beta/meter-1", "--owner", "beta");
         connect(2, "beta", "meter-1").receive("commands", "reboot");
     }
 
