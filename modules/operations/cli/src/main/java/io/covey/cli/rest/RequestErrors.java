@@ -43,7 +43,7 @@ final class RequestErrors {
                                 : invalid(error);
                     case 401, 403, 429 -> node + " denied access: " + error + "; see --credentials";
                     case 404 -> notFound(error);
-                    case 409 -> error;
+                    case 409, 412 -> error;
                     default -> node + " cannot serve the request: " + error;
                 }));
     }

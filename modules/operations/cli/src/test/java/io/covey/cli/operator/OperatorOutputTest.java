@@ -96,6 +96,7 @@ class OperatorOutputTest {
                     status            | 503 | not ready               | the node at NODE cannot serve the request: not ready
                     kick m7           | 404 | no session for this client id | the client 'm7' has no session
                     users delete bob  | 409 | there is no user bob    | there is no user bob
+                    queue m7 --purge --confirm t | 412 | outdated | outdated
                     users foo         | 200 | unused                  | ACTION: 'foo' is not allowed; expected one of list, add,
                     clients --limit x | 200 | unused                  | --limit: 'x' is not allowed; expected a whole number
                     clients --state x | 200 | unused                  | --state: 'x' is not allowed; expected connected or offline
