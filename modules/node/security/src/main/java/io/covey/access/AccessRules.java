@@ -154,6 +154,7 @@ public final class AccessRules implements AccessControl {
             // A backend can mark its superusers without restricting anybody.
             if (!method.isEmpty() && !supplied.equals(ClientIdentity.SUPERUSER_ACL)) {
                 history.recordRules(method);
+                history.recordRules(AclHistory.ANONYMOUS);
             }
             return null;
         }
@@ -169,6 +170,7 @@ public final class AccessRules implements AccessControl {
         if (history.hasHadRules(AclHistory.ALL_CLIENTS)
                 || history.hasHadRules(AclHistory.ofListener(listener))
                 || (!method.isEmpty() && history.hasHadRules(AclHistory.AUTHENTICATED))
+                || (method.isEmpty() && !listener.isEmpty() && history.hasHadRules(AclHistory.ANONYMOUS))
                 || (current.isOverridden && history.hasHadRules(AclHistory.WHILE_OVERRIDDEN))) {
             return "no ACL rule applies to the client";
         }
@@ -422,7 +424,7 @@ public final class AccessRules implements AccessControl {
         List<RuleTree> own = new ArrayList<>();
         String stored = client.attributes().get(ClientIdentity.RULES);
         if (stored != null) {
-            own.add(ClientAclParser.ofStored(stored, client));
+            own.add(ClientAclParser.ofStored(AclHistory.isGrantOverruled(client) ? "" : stored, client));
         }
         if (supplied != null) {
             own.add(supplied);

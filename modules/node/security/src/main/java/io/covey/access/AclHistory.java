@@ -1,5 +1,6 @@
 package io.covey.access;
 
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -16,6 +17,26 @@ public interface AclHistory {
 
     /** The scope of any listener's ACL file, which a user must not escape by connecting to another listener. */
     String AUTHENTICATED = "authenticated";
+
+    /** The scope of the rules that any authentication method has supplied. A client must not escape them by omitting its credentials. */
+    String ANONYMOUS = "anonymous";
+
+    /** The rules of the role that the migration gives to the stored users who have had none. */
+    List<String> UNRESTRICTED_RULES =
+            List.of("deny subscribe $SYS/brokers/#", "allow #, $SYS/#, $share/#, $sparkplug/#");
+
+    /** Returns whether a client has only the migration's role, and rules from its authentication, which have always restricted it. */
+    static boolean isGrantOverruled(ClientIdentity client) {
+        String stored = client.attributes().get(ClientIdentity.RULES);
+        return stored != null
+                && !client.attributes()
+                        .getOrDefault(ClientIdentity.ACL, ClientIdentity.EMPTY_ACL)
+                        .equals(ClientIdentity.EMPTY_ACL)
+                && stored.lines()
+                        .map(line -> line.substring(line.indexOf('\t') + 1))
+                        .toList()
+                        .equals(UNRESTRICTED_RULES);
+    }
 
     /** Returns the scope of one listener's ACL file. */
     static String ofListener(String name) {

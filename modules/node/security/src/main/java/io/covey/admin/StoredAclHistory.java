@@ -35,8 +35,7 @@ final class StoredAclHistory implements AclHistory {
     private static final String UNGRANTED = "ungranted";
 
     private static final String UNRESTRICTED = "unrestricted";
-    private static final List<String> UNRESTRICTED_RULES =
-            List.of("deny subscribe $SYS/brokers/#", "allow #, $SYS/#, $share/#, $sparkplug/#");
+
     private static final int LOGGED_USERS_MAX = 100;
 
     private final AdminStore store;

@@ -1,6 +1,7 @@
 package io.covey.auth;
 
 import io.covey.access.AccessControl;
+import io.covey.access.AclHistory;
 import io.covey.access.CertificateAttributes;
 import io.covey.access.ClientIdentity;
 import io.covey.auth.AuthenticatorChain.AnonymousAccess;
@@ -381,6 +382,11 @@ final class ClientAdmission {
         }
 
         @Override
+        public boolean ownsByAttribute() {
+            return sessionNames.size() > 1 && sessionNames.get(0).startsWith(OwnerNames.ATTRIBUTE);
+        }
+
+        @Override
         public List<String> aliases() {
             return sessionNames.size() < 2 ? List.of() : sessionNames.subList(1, sessionNames.size());
         }
@@ -389,7 +395,10 @@ final class ClientAdmission {
         public List<String> principals() {
             ClusterAccounts.User stored = stored();
             return owners.ofGroups(
-                    client.subject, client.namespace, sessionNames, stored == null ? List.of() : stored.roles());
+                    client.subject,
+                    client.namespace,
+                    sessionNames,
+                    stored == null || AclHistory.isGrantOverruled(client.subject) ? List.of() : stored.roles());
         }
     }
 }

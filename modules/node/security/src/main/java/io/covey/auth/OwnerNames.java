@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param attribute the attribute that identifies the owner instead of the user name, or the empty string
  */
 record OwnerNames(boolean bindsSessions, String attribute) {
+    static final String ATTRIBUTE = "$attribute/";
     private static final String USER = "$user/";
     private static final Pattern PREFIXED = Pattern.compile("\\$(user|attribute|certificate|role)/");
 
@@ -74,7 +75,7 @@ record OwnerNames(boolean bindsSessions, String attribute) {
     private void addAttribute(ClientIdentity client, List<String> names) {
         String value = attribute.isEmpty() ? null : client.attributes().get(attribute);
         if (value != null && !value.isEmpty()) {
-            names.add("$attribute/" + value);
+            names.add(ATTRIBUTE + value);
         }
     }
 }

@@ -189,6 +189,9 @@ class ClientsWithoutRulesTest implements Administration.Node {
         assertThat(access.refusal(without, "tcp", "jwt"))
                 .isEqualTo("the credentials have no ACL rules, but those of others do");
         assertThat(access.refusal(without, "tcp", "password-file")).isNull();
+        assertThat(access.refusal(ANONYMOUS, "tcp", "")).isEqualTo("no ACL rule applies to the client");
+        assertThat(permissions(without).mayPublish("anything", QoS.AT_LEAST_ONCE, false))
+                .isTrue();
     }
 
     @ParameterizedTest
@@ -252,6 +255,27 @@ class ClientsWithoutRulesTest implements Administration.Node {
         putUser("backend", List.of(), List.of());
         restart();
         assertThat(mayUseAnyTopic("backend")).isFalse();
+    }
+
+    @Test
+    void theRoleOfTheMigrationDoesNotWidenTheRulesOfAToken() {
+        storeOldUsers();
+        restart();
+
+        Permissions device = permissions(new ClientIdentity(
+                "c",
+                "backend",
+                "",
+                Map.of(
+                        ClientIdentity.RULES,
+                        state.rules("backend"),
+                        ClientIdentity.ACL,
+                        "{\"acl\":{\"pub\":[\"own\"]}}")));
+
+        assertThat(device.mayPublish("own", QoS.AT_LEAST_ONCE, false)).isTrue();
+        assertThat(device.mayPublish("anything", QoS.AT_LEAST_ONCE, false)).isFalse();
+        assertThat(device.mayJoinForeign("$share/billing/own", QoS.AT_LEAST_ONCE))
+                .isFalse();
     }
 
     @Test

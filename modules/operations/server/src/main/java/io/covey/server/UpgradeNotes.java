@@ -48,7 +48,7 @@ public final class UpgradeNotes {
                     configuration ->
                             hasNodeWideRules(configuration) || ofAnyListener(configuration, ListenerKeys.ACCESS_FILE),
                     "with access.rules or another ACL, a $share group admits only the user of its first member and that"
-                            + " user's roles; other workers, and those of a newly declared group, need the rule 'allow"
+                            + " user's roles; other workers, and those of a declared group, need the rule 'allow"
                             + " subscribe $share/NAME/#'"),
             new Note(
                     configuration -> !configuration.get(TenantKeys.ATTRIBUTE).isEmpty()

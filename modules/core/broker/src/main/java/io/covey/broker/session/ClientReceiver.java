@@ -190,7 +190,10 @@ public final class ClientReceiver implements SubscribingClient, GroupMember {
     @Override
     public GroupClaim claim(Subscription subscription) {
         return new GroupClaim(
-                session.credential().principals(),
+                // A member that a rule denies must not become the owner.
+                session.opening().permissions().mayConsume(subscription.filter())
+                        ? session.credential().principals()
+                        : List.of(),
                 session.opening().permissions().mayJoinForeign(subscription.filter(), subscription.qos()));
     }
 

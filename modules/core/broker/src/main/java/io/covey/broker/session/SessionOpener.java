@@ -374,9 +374,16 @@ public final class SessionOpener {
                 withSender(request.will()),
                 Command.OpenSession.NO_TICKET,
                 output.queueLimits(),
-                sessionUser,
+                owner(),
                 client.takeDetails(),
                 sessionUser != null && status.hasFormat(FormatVersion.OWNERS) ? credential.aliases() : List.of()));
+    }
+
+    /** Without aliases, a session could not pass from a user to its attribute, and the user would be locked out. */
+    private @Nullable String owner() {
+        return sessionUser != null && !status.hasFormat(FormatVersion.OWNERS) && credential.ownsByAttribute()
+                ? credential.aliases().get(0)
+                : sessionUser;
     }
 
     private @Nullable Will withSender(@Nullable Will will) {

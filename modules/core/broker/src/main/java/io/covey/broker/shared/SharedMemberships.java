@@ -220,7 +220,7 @@ public final class SharedMemberships {
         return byOperator ? new GroupClaim(claim.principals(), true) : claim;
     }
 
-    /** Joins again when the upgrade is complete. Otherwise the next client to join would become the groups' owner. */
+    /** Joins again when the upgrade is complete. Otherwise the groups would stay without an owner. */
     private void awaitOwners() {
         if (awaitsOwners) {
             return;

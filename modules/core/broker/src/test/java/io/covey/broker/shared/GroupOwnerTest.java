@@ -220,6 +220,26 @@ class GroupOwnerTest {
     }
 
     @Test
+    void theBacklogOfOfflineMembersFromBeforeTheUpgradeGoesToNoOutsiderOrDeniedMember() {
+        cluster.atFormat(FormatVersion.OWNERS - 1);
+        createOfflineWorker();
+        TestClient stored = connect("auditor-1", true);
+        join(stored, QoS.AT_LEAST_ONCE);
+        stored.disconnect();
+        publish("job", QoS.AT_LEAST_ONCE);
+        cluster.atFormat(FormatVersion.OWNERS);
+        deniedUsers.add("auditor");
+
+        connect("auditor-1", true);
+        assertThat(join(connect("reader-1", false), QoS.AT_LEAST_ONCE)).isEqualTo(ReasonCode.NOT_AUTHORIZED);
+        TestClient worker = connect("worker-0", true);
+        pass(2_000);
+
+        assertThat(worker.payloads()).containsExactly("job");
+        assertThat(join(connect("colleague-1", false), QoS.AT_LEAST_ONCE)).isEqualTo(ReasonCode.GRANTED_QOS_1);
+    }
+
+    @Test
     void aDeniedMemberGetsNothingAndTheGroupKeepsItsJobs() {
         TestClient worker = connect("worker-1", true);
         join(worker, QoS.AT_LEAST_ONCE);

@@ -89,12 +89,15 @@ final class Group implements GroupHome {
         return members.get(clientId);
     }
 
-    /** Returns whether a session may join: it is a member already, has a grant, or shares a principal with the owner. */
+    /**
+     * Returns whether a session may join: it is a member already, has a grant, or shares a principal with the owner. A group
+     * from before {@link FormatVersion#OWNERS} has no owner until such a session joins.
+     */
     boolean admits(String clientId, long incarnation, GroupClaim claim) {
         Membership member = members.get(clientId);
         return claim.granted()
-                || owners.isEmpty()
-                || (member != null && member.incarnation() == incarnation)
+                || (owners.isEmpty() && members.isEmpty() && !isDeclared())
+                || (member != null && (member.incarnation() == incarnation || owners.isEmpty()))
                 || !Collections.disjoint(owners, claim.principals());
     }
 

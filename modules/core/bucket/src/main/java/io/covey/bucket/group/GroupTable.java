@@ -110,11 +110,11 @@ public final class GroupTable {
         return (int) (memoryAccount.droppedByQueueLimit() - droppedBefore);
     }
 
-    /** Applies a change of membership, or returns messages to a group. */
     public Result check(GroupCommand.CheckClaim check) {
         return current.check(check);
     }
 
+    /** Applies a change of membership, or returns messages to a group. */
     public Result apply(SharedCommand command, long nowMillis) {
         Result result = legacy.apply(command, nowMillis);
         if (result != null) {

@@ -32,6 +32,11 @@ public interface Credential {
         return "";
     }
 
+    /** Returns whether the client's sessions are bound to an attribute, so that the first alias is what they were bound to before. */
+    default boolean ownsByAttribute() {
+        return false;
+    }
+
     /** Returns the client's other proven names. A session that is bound to one of them is the client's too. */
     default List<String> aliases() {
         return List.of();

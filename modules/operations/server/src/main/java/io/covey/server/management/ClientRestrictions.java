@@ -1,5 +1,6 @@
 package io.covey.server.management;
 
+import io.covey.access.AclHistory;
 import io.covey.admin.Administration;
 import io.covey.config.AccessKeys;
 import io.covey.config.AuthKeys;
@@ -42,6 +43,9 @@ public final class ClientRestrictions {
         }
         if (!stored.tokens().isEmpty()) {
             return "the cluster stores API tokens";
+        }
+        if (stored.access().refusesWithoutRules() || stored.aclHistory().hasHadRules(AclHistory.AUTHENTICATED)) {
+            return "the cluster has had ACL rules";
         }
         if (!loaded) {
             return ManagementAuthenticator.STARTING;

@@ -53,8 +53,8 @@ class LocalCredentialsTest {
         List<List<String>> changes = List.of(
                 List.of("users,add,ann,--password-stdin", "users,delete,ann"),
                 List.of("tokens,create,reader", "tokens,delete,reader"),
-                List.of("roles,set,meter,--rule,allow public", "roles,delete,meter"),
-                List.of("acl,add,allow all public", "acl,reset"));
+                List.of("acl,add,allow all public", "acl,reset"),
+                List.of("roles,set,meter,--rule,allow public", "roles,delete,meter"));
         for (List<String> change : changes) {
             assertThat(statusWithoutCredentials()).as("before " + change).isEqualTo(200);
             covey(change.get(0).split(","));
@@ -67,6 +67,9 @@ class LocalCredentialsTest {
                     directory.resolve("backup-" + changes.indexOf(change)).toString());
             covey(change.get(1).split(","));
         }
+        assertThat(statusWithoutCredentials())
+                .as("after the loss of the last rule")
+                .isEqualTo(401);
     }
 
     @Test
