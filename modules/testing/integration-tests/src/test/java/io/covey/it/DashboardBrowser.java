@@ -4,6 +4,7 @@ import io.vertx.core.json.JsonObject;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
+import java.net.http.HttpHeaders;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,14 +67,17 @@ public final class DashboardBrowser implements AutoCloseable {
     /** Opens a browser that has followed a sign-in link of the node, but has not loaded a page yet. */
     public static DashboardBrowser open(NodeProcess node, String language) throws IOException, InterruptedException {
         String link = new JsonObject(node.post("/api/v1/sign-in-links")).getString("path");
-        String[] cookie = node.getWithoutCredentials(link)
-                .headers()
-                .firstValue("set-cookie")
-                .orElseThrow()
-                .split("[=;]", 3);
+        HttpHeaders headers = node.getWithoutCredentials(link).headers();
+        String[] cookie = headers.firstValue("set-cookie").orElseThrow().split("[=;]", 3);
         DashboardBrowser browser = open(node.managementPort(), language);
         browser.driver.executeCdpCommand(
                 "Network.setCookie", Map.of("name", cookie[0], "value", cookie[1], "url", browser.root));
+        String storeKey =
+                "if (location.port === '%d' && localStorage.getItem('covey.key') === null) localStorage.setItem('covey.key', '%s')"
+                        .formatted(
+                                node.managementPort(),
+                                headers.firstValue("x-covey-key").orElseThrow());
+        browser.driver.executeCdpCommand("Page.addScriptToEvaluateOnNewDocument", Map.of("source", storeKey));
         return browser;
     }
 

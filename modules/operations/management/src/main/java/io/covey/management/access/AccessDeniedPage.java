@@ -86,7 +86,8 @@ enum AccessDeniedPage {
     private static final String SCRIPT = "const form=document.forms[0];form.onsubmit=async(event)=>{"
             + "event.preventDefault();try{const response=await fetch(form.dataset.root+'auth/token',{method:'POST',"
             + "headers:{'x-covey-dashboard':'1',authorization:'Bearer '+form.token.value.trim()}});"
-            + "if(response.ok){const hash=location.hash;history.replaceState(null,'',form.dataset.root+hash);location.reload()}"
+            + "if(response.ok){localStorage.setItem('covey.key',response.headers.get('x-covey-key'));"
+            + "const hash=location.hash;history.replaceState(null,'',form.dataset.root+hash);location.reload()}"
             + "else{form.failure.value=(await response.json()).error}"
             + "}catch(failure){form.failure.value=failure.message}}";
 

@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +62,9 @@ public final class AccessGuard {
     /** The requests other than reads that the roles read and monitor may send. */
     private static final Set<String> SIGN_IN_REQUESTS =
             Set.of(TokensApi.CREATE_LINK.toString(), "POST " + DashboardSessions.TOKEN_PATH);
+
+    /** The static files. A browser loads them without the key of its cookie, and they are the same for everybody. */
+    private static final Pattern STATIC_FILES = Pattern.compile("/|/(ui|manual)/.*");
 
     private final ManagementAccess access;
     private final Denials denials;
@@ -195,6 +199,9 @@ public final class AccessGuard {
         boolean hasCookie = session != null || (ofCookie != null && (verifies || hasLocalToken));
         Path tokenFile = access.operators().localTokenFile();
         context.put(SIGNED_IN, hasCookie || (token != null && token.isSession()));
+        if (hasCookieOnly && !hasCookie && CsrfCheck.isFromDashboard(request)) {
+            DashboardCookie.delete(request); // so that the browser gets the sign-in page
+        }
         if (CsrfCheck.isCrossSite(request, access.hosts(), token != null || verifies || hasCookie)) {
             denials.refuse(
                     context,
@@ -215,6 +222,11 @@ public final class AccessGuard {
                 && request.headers().contains(TokensApi.FIND_TOKEN_HEADER)
                 && (verifies || !access.localRestriction().isEmpty())) {
             Denials.sendTokenFile(context, tokenFile);
+        } else if (hasCookieOnly
+                && DashboardCookie.isPresent(request)
+                && ApiRouter.isRead(request)
+                && STATIC_FILES.matcher(context.normalizedPath()).matches()) {
+            context.next();
         } else if (session != null) {
             resume(context, session);
         } else if (token != null && !hasCookie) {
@@ -331,8 +343,8 @@ public final class AccessGuard {
                     FORBIDDEN,
                     Reason.ROLE,
                     "these credentials are read-only; add the user to management.operators, or use a token"
-                            + " with the operate role in management.tokens-file"
-                            + (access.oidc() == null ? "" : " or management.oidc.operate"));
+                            + " with the operate role, which `covey tokens create NAME --operate` creates"
+                            + (access.oidc() == null ? "" : ", or see management.oidc.operate"));
         }
     }
 
@@ -383,7 +395,7 @@ public final class AccessGuard {
 
     private void refuseWrong(RoutingContext context, String why) {
         if (!context.response().closed()) {
-            DashboardSessions.deleteCookie(context.request());
+            DashboardCookie.delete(context.request());
             denials.unauthorized(context, Reason.WRONG_CREDENTIALS, why);
         }
     }

@@ -7,8 +7,6 @@ import io.covey.auth.grant.ManagementRole;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Responses;
-import io.vertx.core.http.Cookie;
-import io.vertx.core.http.CookieSameSite;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
@@ -36,7 +34,6 @@ final class DashboardSessions {
     static final String TOKEN_PATH = "/auth/token";
 
     private static final Duration LINK_LIFETIME = Duration.ofMinutes(5);
-    private static final Duration SESSION_LIFETIME = Duration.ofHours(12);
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.management.AccessGuard");
     private static final String LINK_PATH = "/auth/link";
     private static final String SESSION = "s.";
@@ -48,7 +45,7 @@ final class DashboardSessions {
             Pattern.compile("/api/v1/(users|roles|tokens|configuration|import|reload)(/.*)?");
 
     private final ExpiringCodes links = new ExpiringCodes(LINK_LIFETIME, System::nanoTime);
-    private final ExpiringCodes sessions = new ExpiringCodes(SESSION_LIFETIME, System::nanoTime);
+    private final ExpiringCodes sessions = new ExpiringCodes(DashboardCookie.LIFETIME, System::nanoTime);
 
     /** Adds the routes that need no credentials. */
     void mountPublic(Router router, Consumer<RoutingContext> invalidLink) {
@@ -58,9 +55,9 @@ final class DashboardSessions {
             if (caller == null) {
                 invalidLink.accept(context);
             } else {
-                setCookie(context.request(), SESSION + sessions.create(caller));
+                String key = DashboardCookie.set(context.request(), SESSION + sessions.create(caller));
                 logSignIn(context, caller);
-                SignInRoutes.redirect(context, "../");
+                SignInRoutes.redirect(context, "../#key=" + key);
             }
         });
         router.post("/auth/logout").handler(this::signOut);
@@ -89,19 +86,20 @@ final class DashboardSessions {
             throw new ApiException("expected an API token; `covey tokens create` creates one");
         }
         Caller caller = AccessGuard.caller(context);
-        setCookie(request, TOKEN + Base64.getUrlEncoder().withoutPadding().encodeToString(given.secret()));
+        DashboardCookie.set(
+                request, TOKEN + Base64.getUrlEncoder().withoutPadding().encodeToString(given.secret()));
         logSignIn(context, caller);
         Responses.json(context, Map.of("role", caller.grant().role().label()));
     }
 
     private void signOut(RoutingContext context) {
         HttpServerRequest request = context.request();
-        if (cookie(request).isEmpty() || !CsrfCheck.isFromDashboard(request)) {
+        if (DashboardCookie.read(request).isEmpty() || !CsrfCheck.isFromDashboard(request)) {
             context.next(); // single sign-on has the same route
             return;
         }
         sessions.take(cookie(request, SESSION));
-        deleteCookie(request);
+        DashboardCookie.delete(request);
         request.resume();
         Responses.json(context, Map.of("next", "auth/signed-out"));
     }
@@ -145,17 +143,10 @@ final class DashboardSessions {
                         "the local dashboard",
                         Grant.of(ManagementRole.OPERATE),
                         () -> CompletableFuture.completedFuture(true));
-                setCookie(request, SESSION + sessions.create(local));
+                DashboardCookie.set(request, SESSION + sessions.create(local));
                 logSignIn(context, local);
             }
         });
-    }
-
-    /** Deletes the cookie, if the request has it. */
-    static void deleteCookie(HttpServerRequest request) {
-        if (!cookie(request).isEmpty()) {
-            setCookie(request, "");
-        }
     }
 
     private static void logSignIn(RoutingContext context, Caller caller) {
@@ -167,31 +158,7 @@ final class DashboardSessions {
     }
 
     private static String cookie(HttpServerRequest request, String prefix) {
-        String value = cookie(request);
+        String value = DashboardCookie.read(request);
         return value.startsWith(prefix) ? value.substring(prefix.length()) : "";
-    }
-
-    private static String cookie(HttpServerRequest request) {
-        Cookie cookie = request.getCookie(cookieName(request));
-        return cookie == null ? "" : cookie.getValue();
-    }
-
-    /** Includes the port, because browsers share cookies between the nodes on one host. */
-    private static String cookieName(HttpServerRequest request) {
-        return "covey_dashboard_"
-                + (request.authority() == null
-                        ? 0
-                        : Math.max(0, request.authority().port()));
-    }
-
-    private static void setCookie(HttpServerRequest request, String value) {
-        String forwarded = Objects.requireNonNullElse(request.getHeader("x-forwarded-proto"), "");
-        Cookie cookie = Cookie.cookie(cookieName(request), value)
-                .setPath("/")
-                .setMaxAge(value.isEmpty() ? 0 : SESSION_LIFETIME.toSeconds())
-                .setHttpOnly(true)
-                .setSecure(request.isSSL() || forwarded.startsWith("https"))
-                .setSameSite(CookieSameSite.LAX);
-        request.response().headers().add(HttpHeaders.SET_COOKIE, cookie.encode());
     }
 }

@@ -16,6 +16,9 @@ import java.util.Map;
  * more than was meant, or turn a dry run into a real one.
  */
 public final class ParameterCheck {
+    /** The key of the dashboard's cookie, in requests that cannot have a header: downloads and event streams. */
+    public static final String DASHBOARD_KEY = "dashboardKey";
+
     private static final String DRY_RUN = "dryRun";
 
     private static final String IS_DRY_RUN = "covey.dryRun";
@@ -43,7 +46,7 @@ public final class ParameterCheck {
         Map<String, String> given = pathParameters(context, endpoint);
         for (Map.Entry<String, String> each : context.queryParams()) {
             String name = canonicalName(each.getKey(), endpoint);
-            if (name.equals(Endpoint.NAME_IN_QUERY)) {
+            if (name.equals(Endpoint.NAME_IN_QUERY) || name.equals(DASHBOARD_KEY)) {
                 continue;
             }
             if (!known.contains(name)) {

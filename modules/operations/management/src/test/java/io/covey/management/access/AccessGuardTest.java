@@ -19,6 +19,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -274,7 +275,30 @@ class AccessGuardTest {
     }
 
     private static String cookie(String response) {
-        return "Cookie: " + find("(?i)set-cookie: ([^;]+);.*HTTPOnly", response);
+        return "Cookie: " + find("(?is).*set-cookie: ([^;]+);[^\\n]*HTTPOnly", response) + "\r\nX-Covey-Key: "
+                + find("(?i)x-covey-key: (\\S+)", response);
+    }
+
+    @Test
+    void aServerOnAnotherPortCannotUseTheCookieThatItReceives() throws Exception {
+        int port = listen(named, true, LocalTrust.AUTO);
+        for (String signIn : List.of(
+                ask(port, link(port, LOCAL_TOKEN)),
+                ask(port, "POST /auth/token", "Authorization: Bearer " + TOKEN, DASHBOARD))) {
+            String[] headers = cookie(signIn).split("\r\n");
+
+            assertThat(status(port, "GET /api", headers[0])).isEqualTo(401);
+            assertThat(status(port, "GET /ui/../api", headers[0])).isEqualTo(401);
+            assertThat(status(port, "GET /api", headers[0], "X-Covey-Key: AAAAAAAAAAAAAAAAAAAAAA"))
+                    .isEqualTo(401);
+            assertThat(status(port, "GET /api", headers[1])).isEqualTo(401);
+            assertThat(status(port, "GET /ui/0123abcd/main.js", headers[0])).isEqualTo(200);
+            assertThat(status(
+                            port,
+                            "GET /api?dashboardKey=" + headers[1].substring("X-Covey-Key: ".length()),
+                            headers[0]))
+                    .isEqualTo(200);
+        }
     }
 
     private static String link(int port, String... headers) throws IOException {

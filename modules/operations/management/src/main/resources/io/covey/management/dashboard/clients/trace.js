@@ -2,6 +2,7 @@
 import {html} from '../common/page.js';
 import {useEffect, useRef, useState} from '../lib/hooks.js';
 import {withQuery} from '../common/api.js';
+import {sessionUrl} from '../common/session.js';
 import {language, t, localized} from '../i18n/text.js';
 import {Badge, Notice, Said, Table} from '../common/parts.js';
 
@@ -21,7 +22,7 @@ export function useStream(path, ended) {
     }
     setEvents([]);
     setState({open: false, lost: 0, failed: false});
-    const source = new EventSource(`api/v1/${path}`);
+    const source = new EventSource(sessionUrl(path));
     function show() {
       if (waiting.current.length > 0) {
         const came = waiting.current.reverse();
@@ -73,7 +74,7 @@ export function Trace({client, topic, tenant, running}) {
   return html`
     ${stream.failed && html`<${Notice} kind="bad" title=${t('trace.traceCouldNot')} live />`}
     ${running && !stream.failed && html`<p class="faint" role="status">${stream.open ? t('trace.tracingUpFive') : t('trace.traceNotConnected')}
-      ${' '}<a href=${`api/v1/${withQuery('trace', {client, topic, tenant, seconds: 60, format: 'lines'})}`} download="trace.jsonl">${t('trace.downloadOneMinute')}</a></p>`}
+      ${' '}<a href=${sessionUrl(withQuery('trace', {client, topic, tenant, seconds: 60, format: 'lines'}))} download="trace.jsonl">${t('trace.downloadOneMinute')}</a></p>`}
     ${stream.lost > 0 && html`<${Notice} kind="warning" title=${t('trace.stepsSkippedBecause', {n: stream.lost})} />`}
     <${Table} label=${t('trace.steps')} rows=${stream.events} keyOf=${(event) => event.key} empty=${t('trace.noEventsYet')} columns=${[
       [t('trace.time'), (event) => time.format(new Date(event.at))],

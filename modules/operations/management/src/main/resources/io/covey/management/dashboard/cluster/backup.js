@@ -1,6 +1,7 @@
 // Downloads a backup file, and shows how to restore it.
 import {html} from '../common/page.js';
 import {useAnswer} from '../common/api.js';
+import {sessionUrl} from '../common/session.js';
 import {number, t} from '../i18n/text.js';
 import {Answered, Card, Notice, Prose, Title} from '../common/parts.js';
 import {Facts} from '../common/controls.js';
@@ -25,7 +26,7 @@ export function Backup({mayChange}) {
     <${Card} title=${t('backup.create')}>
       <p>${t('backup.contents')}</p>
       <${Answered} from=${found}>${contents}<//>
-      ${mayChange ? html`<div class="actions"><a class="button" href="api/v1/backup" download>${t('backup.download')}</a></div>`
+      ${mayChange ? html`<div class="actions"><a class="button" href=${sessionUrl('backup')} download>${t('backup.download')}</a></div>`
         : html`<${Notice} title=${t('backup.needsOperator')} />`}
       <p class="faint">${t('backup.scheduled')}</p><pre>${BACKUP_COMMAND}</pre><//>
     <${Card} title=${t('backup.restore')}><${Notice} kind="warning" title=${t('backup.restoreEffect')} />

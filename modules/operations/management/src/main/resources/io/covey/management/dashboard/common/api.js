@@ -1,7 +1,7 @@
 // Requests to the management interface.
 import {useCallback, useEffect, useRef, useState} from '../lib/hooks.js';
 import {t} from '../i18n/text.js';
-import {withSession} from './session.js';
+import {sessionHeaders, withSession} from './session.js';
 
 const PATIENCE_MILLIS = 15_000;
 const NOT_FOUND = 404;
@@ -41,8 +41,7 @@ export async function ask(path, {method = 'GET', body, signal, version, timeoutM
   try {
     response = await withSession(() => fetch(`api/v1/${withoutDotSegment(path)}`, {
       method,
-      // The header passes the CSRF check behind a proxy that rewrites Host.
-      headers: {'x-covey-dashboard': '1', ...(body && {'content-type': 'application/json'}), ...(version && {'if-match': `"${version}"`})},
+      headers: {...sessionHeaders(), ...(body && {'content-type': 'application/json'}), ...(version && {'if-match': `"${version}"`})},
       body: body && JSON.stringify(body),
       signal: signal ? AbortSignal.any([signal, limit.signal]) : limit.signal,
     }));
