@@ -197,8 +197,9 @@ final class RulePermissions implements Permissions {
                 client,
                 "subscribe",
                 group,
-                "none, and the group is declared or belongs to another user; add the rule 'allow subscribe $share/"
-                        + Namespace.shareName(group) + "/#' for this client");
+                "none, and the group is declared or belongs to another user; add the rule 'allow "
+                        + (client.userName() == null ? "client CLIENT-ID" : "user " + client.userName())
+                        + " subscribe $share/" + Namespace.shareName(group) + "/#'");
     }
 
     @Override

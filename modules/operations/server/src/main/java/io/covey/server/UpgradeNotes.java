@@ -42,14 +42,16 @@ public final class UpgradeNotes {
                     configuration -> !hasNodeWideRules(configuration)
                             && !configuration.get(AccessKeys.OPEN_EVENTS)
                             && !configuration.isSet(AccessKeys.OPEN_EVENTS),
-                    "access.open-events now defaults to false here; clients that read client events or delivery receipts"
-                            + " need a rule for $events/#, or access.open-events=true"),
+                    "access.open-events now defaults to false here; a client that reads client events or delivery receipts needs a rule for $events/# before it reconnects, or its queued events are dropped; access.open-events=true helps only while no role or rule exists"),
             new Note(
-                    configuration ->
-                            hasNodeWideRules(configuration) || ofAnyListener(configuration, ListenerKeys.ACCESS_FILE),
-                    "with access.rules or another ACL, a $share group admits only the user of its first member and that"
-                            + " user's roles; other workers, and those of a declared group, need the rule 'allow"
-                            + " subscribe $share/NAME/#'"),
+                    configuration -> identifiesClients(configuration)
+                            || hasNodeWideRules(configuration)
+                            || ofAnyListener(configuration, ListenerKeys.ACCESS_FILE),
+                    "with any ACL rule or role, a $share group admits only the user of its first member and that user's roles; other workers, and those of a declared group, need the rule 'allow user WORKER subscribe $share/NAME/#'"),
+            new Note(
+                    configuration -> identifiesClients(configuration)
+                            && configuration.get(ClusterKeys.FORMAT_VERSION).equals("14"),
+                    "while cluster.format-version is 14, groups have no owners, so every reader of their topics can take their messages; reserve each with the rules 'allow user WORKER subscribe $share/NAME/#' and 'deny subscribe $share/NAME/#'"),
             new Note(
                     configuration -> !configuration.get(TenantKeys.ATTRIBUTE).isEmpty()
                             && !configuration.isSet(TenantKeys.REQUIRED),

@@ -29,7 +29,8 @@ auth.password-file=p | access.rules=allow all | clients without rules
 auth.password-file=p | access.open-events=true | access.open-events now
 auth.password-file=p | management.trust-local=true | management.trust-local now
 management.users-file=u | management.trust-local=false | management.trust-local now
-access.rules=allow all | access.rules= | $share/NAME/#
+auth.password-file=p & cluster.format-version=14 | cluster.format-version=auto | groups have no owners
+                    auth.password-file=p | auth.password-file= | its first member
 tenancy.attribute=site | tenancy.required=true | tenancy.required now
 auth.jwt.key-file=k | auth.jwt.require-expiry=true | the claim exp
 auth.jwt.key-file=k | auth.jwt.allow-superuser=false | is_superuser

@@ -60,7 +60,7 @@ public final class AclCommand extends AdminCommand {
             index = "1",
             arity = "0..1",
             paramLabel = "ARGUMENT",
-            description = "the rule to add, the number of the rule to remove, or the topic to test")
+            description = "the rule to add, the number or text of the rule to remove, or the topic to test")
     @Nullable
     String argument;
 
@@ -168,7 +168,7 @@ public final class AclCommand extends AdminCommand {
                             new SettingsPatch(Map.of(KEY, String.join("; ", rules))),
                             before.version());
             if (saved.isPresent()) {
-                if (before.file().isEmpty() && before.rules().isEmpty()) {
+                if (before.file().isEmpty() && before.rules().isEmpty() && !before.refusesWithoutRules()) {
                     System.err.println(
                             "covey: this is the first rule, so everything that no rule allows is now denied");
                 }
@@ -180,7 +180,7 @@ public final class AclCommand extends AdminCommand {
 
     /** Finds a rule by its number in the list as it was first read. */
     private static int indexToRemove(String given, List<String> first, List<String> current) {
-        int number = given.matches("[0-9]{1,9}") ? Integer.parseInt(given) : 0;
+        int number = given.matches("[0-9]{1,9}") ? Integer.parseInt(given) : first.indexOf(given.strip()) + 1;
         if (number < 1 || number > first.size()) {
             throw new ConfigurationException("there is no rule '" + given + "'; `covey acl` lists the numbers");
         }
@@ -212,6 +212,10 @@ public final class AclCommand extends AdminCommand {
                 .oppositeOn()
                 .forEach(name -> System.err.println("covey: " + (allowed ? "denied" : "allowed") + " on the listener '"
                         + name + "', which has its own access-file"));
+        if (allowed && query.topic().startsWith("$share/")) {
+            System.err.println(
+                    "covey: the group's owner was not tested; without a rule for the group, only its user and roles may join");
+        }
         response.value()
                 .notEvaluated()
                 .forEach(key -> System.err.println(

@@ -62,7 +62,7 @@ public final class ManagementAddress {
 
     /** Returns the URL of the management port, without a trailing slash. */
     public String base() {
-        String address = given == null ? own(options.load()) : checked(given);
+        String address = given == null ? own(configurationOfNode()) : checked(given);
         return SLASHES_AT_END.matcher(address).replaceFirst("");
     }
 
@@ -102,6 +102,17 @@ public final class ManagementAddress {
         int port = target.getPort();
         return RequestCredentials.ofLocalNode(
                 port, configuration == null ? null : ManagementEndpoint.tokenFile(configuration, port));
+    }
+
+    private Configuration configurationOfNode() {
+        try {
+            return options.load();
+        } catch (ConfigurationException unusable) {
+            throw options.isExplicit()
+                    ? unusable
+                    : new ConfigurationException(unusable.getMessage()
+                            + "; with --management HOST:PORT, this command needs no configuration");
+        }
     }
 
     private @Nullable Configuration configurationIfUsable() {

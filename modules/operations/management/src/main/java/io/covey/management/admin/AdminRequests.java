@@ -117,8 +117,9 @@ public final class AdminRequests {
                             "clients without a role or rule are now disconnected and refused, and their sessions are kept; give"
                                     + " their users a role, add a rule with `covey acl add`, or set access.allow-without-rules=true"));
         } else if (restricted && !access.refusesWithoutRules() && !access.hasNodeWideRules()) {
-            notes.warn(List.of(
-                    "no rule is left, so everything is now allowed, except for clients with rules of their own"));
+            notes.warn(
+                    List.of(
+                            "no rule is left for clients without a role or rules of their own, so everything is now allowed to them, including all groups"));
         }
         return outcome;
     }

@@ -100,7 +100,7 @@ record ClientAction(Kind kind, @Nullable SubscriptionChange change, String to) {
             case SUBSCRIBE, UNSUBSCRIBE ->
                 kind.word() + " " + Objects.requireNonNull(change).request().filter() + " on behalf";
             case MOVE -> "move to " + to + " the queue";
-            case BIND -> "bind to " + to + " the session";
+            case BIND -> "make " + to + " the owner";
             case DISCONNECT, END, PURGE, UNBIND -> kind.word();
         };
     }

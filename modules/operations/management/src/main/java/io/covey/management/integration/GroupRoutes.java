@@ -193,8 +193,9 @@ public final class GroupRoutes implements Routes {
                                     && settings.hasAcl()
                                     && before.stream()
                                             .noneMatch(each -> each.filter().equals(filter))) {
-                                warnings.add("the group's workers need the ACL rule 'allow subscribe $share/"
-                                        + Namespace.shareName(filter) + "/#', besides one for its topics");
+                                warnings.add(
+                                        "the group's workers need the ACL rule 'allow user WORKER subscribe $share/"
+                                                + Namespace.shareName(filter) + "/#', besides one for its topics");
                             }
                             if (!groups.port().storable(now).equals(now)) {
                                 warnings.add(DeclaredGroups.DELAY_UNSUPPORTED);

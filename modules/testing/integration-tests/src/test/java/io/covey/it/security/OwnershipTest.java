@@ -121,12 +121,13 @@ class OwnershipTest {
             assertThat(colleague.topicsUntil("orders/end")).containsExactly("orders/1");
         }
         Waiting.untilDone("the denial is logged", () -> assertThat(nodes.node(1).log())
-                .contains("allow subscribe $share/billing/#"));
+                .contains("allow user ann subscribe $share/billing/#"));
     }
 
     @Test
     void aDeclaredGroupNeedsARule() throws Exception {
-        assertThat(covey("groups", "declare", "jobs", "--filter", "jobs")).contains("allow subscribe $share/jobs/#");
+        assertThat(covey("groups", "declare", "jobs", "--filter", "jobs"))
+                .contains("allow user WORKER subscribe $share/jobs/#");
         publish("jobs");
         try (NamedClient reader = connect(1, "early", "bob", false)) {
             assertThat(reader.subscribe("$share/jobs/jobs")).isFalse();
