@@ -27,6 +27,7 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.BucketVersion;
+import io.covey.bucket.model.DelayedKey;
 import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupSize;
@@ -152,6 +153,9 @@ class BatchCodecTest {
             command = i % 31 == 0 ? random.prepare() : command;
             // last, because they raise the format
             command = i == BATCHES - 1 ? new Command.BindSession("c0", "ann") : command;
+            command = i == BATCHES - 2 ? new MaintenanceCommand.PurgeOldest("c0", 2, i) : command;
+            command = i == BATCHES - 4 ? new MaintenanceCommand.ReadQueueAfter("c0", 1, 3) : command;
+            command = i == BATCHES - 5 ? new MaintenanceCommand.ReadDelayed(new DelayedKey(i, 1)) : command;
             command = i > BATCHES - 100 && i % 3 == 0 ? random.move(i, i) : command;
             if (i % 7 == 0 && command instanceof Command.Append plain) {
                 command = i % 2 == 0

@@ -14,6 +14,7 @@ import java.util.List;
 import picocli.CommandLine.Option;
 
 /** Reports the effect of a change of settings or rules before it is made, and on a terminal asks whether to make a harmful one. */
+@SuppressWarnings("SystemConsoleNull") // on JDK 22 and later, null without a terminal if jdk.console is java.base
 public final class ChangePreview {
     /** A script does not wait for an answer, so it does not wait long for the numbers either. */
     private static final int SCRIPT_SECONDS = 2;

@@ -61,7 +61,7 @@ record TenantInventory(Node node, Namespace tenant, Scan scan) {
                 group -> counts.add(
                         Effect.MESSAGES,
                         Namespace.tenantOf(group.filter()).equals(tenant.tenant())
-                                ? (long) group.size().messages() + group.size().lent()
+                                ? group.size().messages() + group.size().lent()
                                 : 0)));
         return Future.all(parts);
     }

@@ -15,7 +15,6 @@ import io.covey.api.confirm.Confirmation;
 import io.covey.api.confirm.Effect;
 import io.covey.broker.delayed.DelayedPort;
 import io.covey.broker.delayed.DelayedPort.Cancelled;
-import io.covey.broker.delayed.DelayedPort.Id;
 import io.covey.broker.query.QueryPage;
 import io.covey.bucket.command.DelayedQuery;
 import io.covey.bucket.command.DelayedQuery.Item;
@@ -91,8 +90,8 @@ public final class DelayedRoutes implements Routes {
                 || TopicRoutes.lowerCase(item.clientId()).contains(part);
     }
 
-    private static Id id(String name, String text) {
-        Id id = Id.parse(text);
+    private static DelayedPort.Id id(String name, String text) {
+        DelayedPort.Id id = DelayedPort.Id.parse(text);
         if (id == null) {
             throw new ApiException(
                     name + " must be the id of a listed message, such as 17-1798329600000-0, not '" + text + "'");
@@ -143,7 +142,7 @@ public final class DelayedRoutes implements Routes {
                 .onComplete(reply::send, reply::fail);
     }
 
-    private static DelayedEntry view(Item item, Id id, long clusterMillis) {
+    private static DelayedEntry view(Item item, DelayedPort.Id id, long clusterMillis) {
         return new DelayedEntry(
                 id.text(),
                 item.topic(),
@@ -156,7 +155,7 @@ public final class DelayedRoutes implements Routes {
     }
 
     private void show(DelayedRead request, Reply<DelayedContent> reply) {
-        Id id = id("id", request.id());
+        DelayedPort.Id id = id("id", request.id());
         requireFormat(FormatVersion.BOUNDED_PURGES, "reading a delayed message");
         long now = broker.clusterMillis();
         this.<QueryPage<Message>>call(done -> port().read(id, done))
@@ -180,7 +179,7 @@ public final class DelayedRoutes implements Routes {
     }
 
     private void cancel(SingleCancellation request, Reply<Cancellation> reply) {
-        Id id = id("id", request.id());
+        DelayedPort.Id id = id("id", request.id());
         Removal removal = new Removal(
                 reply,
                 request.confirmation(),
@@ -197,7 +196,7 @@ public final class DelayedRoutes implements Routes {
                 .onComplete(reply::send, reply::fail);
     }
 
-    private Future<Cancelled> find(Id id) {
+    private Future<Cancelled> find(DelayedPort.Id id) {
         String after = id.predecessor().text();
         DelayedPort port = port();
         return read(new DelayedQuery("", ""), item -> true, after, 1)
@@ -208,7 +207,7 @@ public final class DelayedRoutes implements Routes {
                         page.missing()));
     }
 
-    private Future<Cancelled> cancel(Id id) {
+    private Future<Cancelled> cancel(DelayedPort.Id id) {
         return call(done -> port().cancel(id.partition(), id.key(), done));
     }
 

@@ -21,13 +21,10 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Forwards management and metrics requests to the current incarnation of the node. Thread-safe. */
 public final class RunningNode implements Sessions, RunningBroker, TraceSource {
     private static final String NOT_SERVING = "this node is currently not serving";
-    private static final Logger LOG = LoggerFactory.getLogger("io.covey.server.RunningNode");
 
     private final int minimumMembers;
     private final Consumer<@Nullable QueueObserver> buckets;
