@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BinaryOperator;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +57,12 @@ public final class Configuration {
     private final SortedMap<String, Value> values;
     private final List<String> warnings;
 
-    Configuration(Map<String, Value> values, List<String> warnings) {
+    private final Function<Map<String, String>, Configuration> overriding;
+
+    /** @param overriding loads the same sources with runtime overrides */
+    Configuration(
+            Map<String, Value> values, List<String> warnings, Function<Map<String, String>, Configuration> overriding) {
+        this.overriding = overriding;
         this.values = new TreeMap<>(values);
         this.warnings = List.copyOf(warnings);
     }
@@ -70,14 +76,14 @@ public final class Configuration {
     public Configuration with(Map<String, String> imposed, String source) {
         Map<String, Value> all = new TreeMap<>(values);
         imposed.forEach((key, text) -> all.put(key, new Value(text, source)));
-        return new Configuration(all, warnings);
+        return new Configuration(all, warnings, overriding);
     }
 
     /** Returns a copy in which the given keys are as in another configuration, or absent if that lacks them. */
     public Configuration withValuesOf(Configuration other, Set<String> keys) {
         Map<String, Value> all = new TreeMap<>(values);
         keys.forEach(key -> all.compute(key, (same, value) -> other.values.get(key)));
-        return new Configuration(all, warnings);
+        return new Configuration(all, warnings, overriding);
     }
 
     /** Returns the value of a key. */
@@ -353,5 +359,20 @@ public final class Configuration {
             }
         });
         return changes;
+    }
+
+    /** Returns a copy without the keys of an entry, such as {@code listeners.web}. */
+    public Configuration without(String entry) {
+        Map<String, Value> all = new TreeMap<>(values);
+        all.keySet().removeIf(key -> key.startsWith(entry + "."));
+        return new Configuration(all, warnings, overriding);
+    }
+
+    /**
+     * Loads the configuration with other runtime overrides, from the file's content as it was read. Edits of the file since
+     * then do not apply, but the files of secrets are read again.
+     */
+    public Configuration withOverrides(Map<String, String> overrides) {
+        return overriding.apply(overrides);
     }
 }

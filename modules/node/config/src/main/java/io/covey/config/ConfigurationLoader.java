@@ -8,6 +8,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -64,9 +65,27 @@ public final class ConfigurationLoader {
             Map<String, String> environment,
             List<String> assignments,
             Map<String, String> changes) {
-        ConfigurationLoader loader = read(file, environment, assignments, changes, true);
-        loader.fillDefaults();
-        return new Configuration(loader.values, loader.warnings);
+        return new Sources(file, environment, assignments).load(changes, true);
+    }
+
+    /** What a configuration is loaded from, with the content of its file. */
+    private record Sources(
+            @Nullable Path file,
+            List<YamlFile.Entry> entries,
+            Map<String, String> environment,
+            List<String> assignments) {
+        Sources(@Nullable Path file, Map<String, String> environment, List<String> assignments) {
+            this(file, file == null ? List.of() : YamlFile.read(file), environment, List.copyOf(assignments));
+        }
+
+        /** @param complete whether to read the files of secrets, and to add the defaults */
+        Configuration load(Map<String, String> changes, boolean complete) {
+            ConfigurationLoader loader = read(this, changes, complete);
+            if (complete) {
+                loader.fillDefaults();
+            }
+            return new Configuration(loader.values, loader.warnings, others -> load(others, complete));
+        }
     }
 
     /**
@@ -78,21 +97,17 @@ public final class ConfigurationLoader {
             Map<String, String> environment,
             List<String> assignments,
             Map<String, String> changes) {
-        ConfigurationLoader loader = read(file, environment, assignments, changes, false);
-        return new Configuration(loader.values, loader.warnings);
+        return new Sources(file, environment, assignments).load(changes, false);
     }
 
-    private static ConfigurationLoader read(
-            @Nullable Path file,
-            Map<String, String> environment,
-            List<String> assignments,
-            Map<String, String> changes,
-            boolean readsSecretFiles) {
+    private static ConfigurationLoader read(Sources sources, Map<String, String> changes, boolean readsSecretFiles) {
+        Path file = sources.file();
+        Map<String, String> environment = sources.environment();
         ConfigurationLoader loader =
                 new ConfigurationLoader(environment.getOrDefault("HOME", System.getProperty("user.home")));
         loader.readsSecretFiles = readsSecretFiles;
         if (file != null) {
-            List<YamlFile.Entry> entries = YamlFile.read(file);
+            List<YamlFile.Entry> entries = sources.entries();
             if (entries.isEmpty() && Files.isRegularFile(file)) {
                 loader.warnings.add("the configuration file " + file + " sets no keys");
             }
@@ -101,7 +116,7 @@ public final class ConfigurationLoader {
         }
         loader.readVariables(new TreeMap<>(environment));
         OtherBroker.warnings(environment.keySet()).forEach(loader.warnings::add);
-        assignments.forEach(loader::readAssignment);
+        sources.assignments().forEach(loader::readAssignment);
         changes.forEach((key, value) -> loader.put(key, value, Configuration.RUNTIME_OVERRIDE));
         return loader;
     }
@@ -113,10 +128,15 @@ public final class ConfigurationLoader {
      * @param source the name of their origin, for error messages
      */
     public static Configuration load(Map<String, String> given, String source) {
+        return load(new LinkedHashMap<>(given), source, Map.of());
+    }
+
+    private static Configuration load(Map<String, String> given, String source, Map<String, String> changes) {
         ConfigurationLoader loader = new ConfigurationLoader(System.getProperty("user.home"));
         given.forEach((key, value) -> loader.put(key, value, source));
+        changes.forEach((key, value) -> loader.put(key, value, Configuration.RUNTIME_OVERRIDE));
         loader.fillDefaults();
-        return new Configuration(loader.values, loader.warnings);
+        return new Configuration(loader.values, loader.warnings, others -> load(given, source, others));
     }
 
     /**

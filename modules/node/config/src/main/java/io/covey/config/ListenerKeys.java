@@ -124,18 +124,21 @@ public final class ListenerKeys {
     public static final Key<List<String>> TLS_VERSIONS = KEYS.define("listeners.*.tls-versions")
             .describe("TLS versions that the listener accepts: 1.2, 1.3 or both")
             .knownAs("listeners.ssl.*.ssl_options.versions", "tls-tcp-listener/tls/protocols", "tls_version")
+            .reloadableFromFile()
             .list("1.2, 1.3");
 
     public static final Key<List<String>> CIPHER_SUITES = KEYS.define("listeners.*.cipher-suites")
             .describe("cipher suites that the listener accepts, by IANA name and most preferred first, with at least"
                     + " one for each TLS version; empty: the defaults")
             .knownAs("listeners.ssl.*.ssl_options.ciphers", "tls-tcp-listener/tls/cipher-suites", "ciphers")
+            .reloadableFromFile()
             .list("");
 
     public static final Key<Integer> TLS_RECORD_SIZE = KEYS.define("listeners.*.tls-record-size")
             .describe("maximum data in a TLS record that the listener sends after the handshake; lower it for clients"
                     + " with a small buffer that do not send max_fragment_length")
             .tuning()
+            .reloadableFromFile()
             .integer(Unit.BYTES, 16_384, 512, 16_384);
 
     public static final Key<String> TLS_LIBRARY = KEYS.define("listeners.*.tls-library")
@@ -185,6 +188,7 @@ public final class ListenerKeys {
     public static final Key<List<String>> PROXY_ADDRESSES = KEYS.define("listeners.*.proxy-addresses")
             .describe("addresses of trusted proxies, such as 10.0.0.7 or 10.0.0.0/8; with proxy-protocol,"
                     + " connections from other addresses are refused")
+            .reloadableFromFile()
             .list("");
 
     public static final Key<List<String>> PATHS = KEYS.define("listeners.*.paths")

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.X509KeyManager;
 import org.junit.jupiter.api.Test;
@@ -186,7 +187,7 @@ class MqttListenersTest {
                 null,
                 chain -> null,
                 () -> false,
-                TlsProfile.DEFAULT);
+                new AtomicReference<>(TlsProfile.DEFAULT));
         Vertx vertx = Vertx.vertx();
         VertxEventLoops loops = WireFixture.await(VertxEventLoops.deploy(vertx, 1, 0, System::currentTimeMillis));
 

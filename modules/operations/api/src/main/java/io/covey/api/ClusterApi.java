@@ -167,7 +167,11 @@ public final class ClusterApi {
                             "keys whose configured value does not apply, because a runtime override has another; omitted if there are none")
                     @OmitIfNull
                     @Nullable
-                    List<String> hiddenKeys) {
+                    List<String> hiddenKeys,
+            @Doc("keys that the last reload has left for a restart of this node; omitted if there are none")
+                    @OmitIfNull
+                    @Nullable
+                    List<String> restartRequired) {
         /** Describes a node that has not reported anything. */
         public static NodeStatus unreachable(String name, String state, String reason) {
             return new NodeStatus(
@@ -179,6 +183,7 @@ public final class ClusterApi {
                     new NodeCounts(null, null, null, null, null, null, null, null, null),
                     null,
                     new NodeMemory(null, null, null, null, null, null),
+                    null,
                     null,
                     null,
                     null);

@@ -37,6 +37,11 @@ record ReloadTargets(NodeParts node) implements Reload.Reloadable {
     }
 
     @Override
+    public List<String> failedListeners() {
+        return node.listeners.failed();
+    }
+
+    @Override
     public List<String> changedStartupFiles() {
         return node.settings.plugins().changedDirectories();
     }

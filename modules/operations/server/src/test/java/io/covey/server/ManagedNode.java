@@ -91,10 +91,19 @@ final class ManagedNode implements Environment, AutoCloseable {
 
     /** Replaces the assignments and reloads. Returns the keys that need a restart. */
     List<String> reload(String... assignments) {
+        edit(assignments);
+        return reload.reload();
+    }
+
+    /** Replaces the assignments, like an edit of the file. */
+    void edit(String... assignments) {
         all.clear();
         all.addAll(common);
         all.addAll(List.of(assignments));
-        return reload.reload();
+    }
+
+    Configuration effective() {
+        return reload.effective();
     }
 
     void pollFiles() {

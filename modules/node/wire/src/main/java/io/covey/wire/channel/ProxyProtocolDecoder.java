@@ -136,7 +136,7 @@ public final class ProxyProtocolDecoder extends HAProxyMessageDecoder {
     }
 
     private boolean isProxy(InetAddress address) {
-        return settings.proxies().stream().anyMatch(range -> range.contains(address));
+        return settings.proxies().contains(address);
     }
 
     private void refuse(ChannelHandlerContext context, String why, String remedy) {

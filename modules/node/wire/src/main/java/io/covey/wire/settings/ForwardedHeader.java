@@ -18,20 +18,19 @@ import org.jspecify.annotations.Nullable;
  * @param name {@code x-forwarded-for}, or {@code forwarded} (RFC 7239)
  * @param proxies the trusted proxies
  */
-public record ForwardedHeader(String name, List<AddressRange> proxies) {
+public record ForwardedHeader(String name, TrustedProxies proxies) {
     private static final String FOR = "for=";
 
     /** An IPv4 or bracketed IPv6 address with a port, which may be obfuscated. */
     private static final Pattern WITH_PORT = Pattern.compile("([\\d.]+|\\[[^]]+]):[\\w.-]+");
 
-    public ForwardedHeader {
-        proxies = List.copyOf(proxies);
+    public ForwardedHeader(String name, List<AddressRange> proxies) {
+        this(name, new TrustedProxies(proxies));
     }
 
     /** Returns whether this peer is a trusted proxy. */
     public boolean trusts(@Nullable SocketAddress peer) {
-        return peer instanceof InetSocketAddress socket
-                && proxies.stream().anyMatch(range -> range.contains(socket.getAddress()));
+        return peer instanceof InetSocketAddress socket && proxies.contains(socket.getAddress());
     }
 
     /**

@@ -30,7 +30,7 @@ public record ListenerSettings(
         List<String> webSocketPaths,
         Limits limits,
         @Nullable TlsSettings tls,
-        List<AddressRange> proxies,
+        TrustedProxies proxies,
         @Nullable CertificateIdentity proxiedIdentity,
         List<String> allowedOrigins,
         @Nullable ForwardedHeader forwarded,
@@ -106,7 +106,7 @@ public record ListenerSettings(
         hosts = List.copyOf(hosts);
         webSocketPaths = List.copyOf(webSocketPaths);
         allowedOrigins = List.copyOf(allowedOrigins);
-        proxies = List.copyOf(proxies);
+
         if (hosts.isEmpty() || webSocketPaths.isEmpty()) {
             throw new IllegalArgumentException("listener " + name + ": at least one address and one path are required");
         }
@@ -127,7 +127,7 @@ public record ListenerSettings(
                 USUAL_PATHS,
                 Limits.DEFAULT,
                 null,
-                List.of(),
+                new TrustedProxies(List.of()),
                 null,
                 List.of(),
                 null,
@@ -146,7 +146,7 @@ public record ListenerSettings(
                 USUAL_PATHS,
                 Limits.DEFAULT,
                 null,
-                List.of(),
+                new TrustedProxies(List.of()),
                 null,
                 List.of(),
                 null,
@@ -241,7 +241,7 @@ public record ListenerSettings(
                 webSocketPaths,
                 limits,
                 tls,
-                others,
+                new TrustedProxies(others),
                 proxiedIdentity,
                 allowedOrigins,
                 forwarded,
@@ -317,7 +317,7 @@ public record ListenerSettings(
                 USUAL_PATHS,
                 Limits.DEFAULT,
                 null,
-                List.of(),
+                new TrustedProxies(List.of()),
                 null,
                 List.of(),
                 null,
@@ -362,5 +362,16 @@ public record ListenerSettings(
                 socket,
                 replaces,
                 family);
+    }
+
+    /** Changes what an open listener can change for its next connections. It ignores what it does not use. Thread-safe. */
+    public void adjust(TlsProfile profile, List<AddressRange> proxyAddresses) {
+        if (tls != null) {
+            tls.profile().set(profile);
+        }
+        proxies.replace(proxyAddresses);
+        if (forwarded != null) {
+            forwarded.proxies().replace(proxyAddresses);
+        }
     }
 }

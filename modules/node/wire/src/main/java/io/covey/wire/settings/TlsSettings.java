@@ -2,6 +2,7 @@ package io.covey.wire.settings;
 
 import io.covey.tls.ClientTrustManager;
 import java.security.cert.X509Certificate;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import javax.net.ssl.X509KeyManager;
@@ -27,7 +28,7 @@ public record TlsSettings(
         @Nullable CertificateIdentity identity,
         RevocationCheck revocation,
         BooleanSupplier javaTls,
-        TlsProfile profile) {
+        AtomicReference<TlsProfile> profile) {
     /** Checks the certificate chain of a connected client again. */
     @FunctionalInterface
     public interface RevocationCheck {

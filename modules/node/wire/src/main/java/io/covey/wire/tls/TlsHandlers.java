@@ -21,6 +21,7 @@ import java.security.KeyStore;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.ManagerFactoryParameters;
@@ -63,7 +64,12 @@ public final class TlsHandlers {
      * @param javaContext the context for clients that need the JDK's TLS; may be {@code context}
      */
     private record ActiveContext(
-            SslContext context, SslContext javaContext, SslProvider provider, int revision, long sinceNanos) {}
+            SslContext context,
+            SslContext javaContext,
+            SslProvider provider,
+            TlsProfile profile,
+            int revision,
+            long sinceNanos) {}
 
     public TlsHandlers(TlsSettings settings, ListenerSettings listener) {
         this.settings = settings;
@@ -75,18 +81,17 @@ public final class TlsHandlers {
                 current.provider == SslProvider.JDK ? "Java" : "BoringSSL");
     }
 
-    private SslProvider provider() {
+    private SslProvider provider(TlsProfile profile) {
         return OpenSsl.isAvailable()
                         && !settings.javaTls().getAsBoolean()
-                        && hasConfiguredSuitesInBoringSsl()
+                        && hasConfiguredSuitesInBoringSsl(profile)
                         && JAVA_KEY_TYPES.stream()
                                 .allMatch(each -> settings.certificate().getServerAliases(each, null) == null)
                 ? SslProvider.OPENSSL
                 : SslProvider.JDK;
     }
 
-    private boolean hasConfiguredSuitesInBoringSsl() {
-        TlsProfile profile = settings.profile();
+    private static boolean hasConfiguredSuitesInBoringSsl(TlsProfile profile) {
         List<String> suites = profile.enabledSuites();
         boolean restrictsTls13 =
                 profile.protocols().contains(TlsProfile.TLS_1_3) && !suites.containsAll(TlsProfile.TLS_1_3_SUITES);
@@ -96,20 +101,21 @@ public final class TlsHandlers {
 
     private ActiveContext begin() {
         int revision = settings.revision().getAsInt();
-        SslProvider provider = provider();
-        SslContext javaContext = context(SslProvider.JDK);
-        SslContext context = provider == SslProvider.JDK ? javaContext : context(provider);
-        return new ActiveContext(context, javaContext, provider, revision, System.nanoTime());
+        TlsProfile profile = Objects.requireNonNull(settings.profile().get());
+        SslProvider provider = provider(profile);
+        SslContext javaContext = context(SslProvider.JDK, profile);
+        SslContext context = provider == SslProvider.JDK ? javaContext : context(provider, profile);
+        return new ActiveContext(context, javaContext, provider, profile, revision, System.nanoTime());
     }
 
-    private SslContext context(SslProvider provider) {
+    private SslContext context(SslProvider provider, TlsProfile profile) {
         SslContextBuilder builder = (provider == SslProvider.JDK
                         ? SslContextBuilder.forServer(settings.certificate())
                         : SslContextBuilder.forServer(
                                 new OpenSslCachingX509KeyManagerFactory(new KeyManagerAdapter(settings.certificate()))))
                 .sslProvider(provider)
-                .protocols(settings.profile().protocols())
-                .ciphers(settings.profile().enabledSuites(), SupportedCipherSuiteFilter.INSTANCE)
+                .protocols(profile.protocols())
+                .ciphers(profile.enabledSuites(), SupportedCipherSuiteFilter.INSTANCE)
                 .applicationProtocolConfig(applicationProtocols());
         ClientTrustManager authorities = settings.authorities();
         if (authorities == null) {
@@ -157,12 +163,13 @@ public final class TlsHandlers {
     SslHandler next(Channel channel, ClientHello hello) {
         ActiveContext present = current;
         if (present.revision != settings.revision().getAsInt()
+                || !present.profile.equals(settings.profile().get())
                 || System.nanoTime() - present.sinceNanos > CONTEXT_NANOS_MAX) {
             present = begin();
             current = present;
         }
         SslHandler handler = (hello.needsJavaTls() ? present.javaContext : present.context).newHandler(channel.alloc());
-        int recordBytes = settings.profile().recordBytesMax();
+        int recordBytes = present.profile.recordBytesMax();
         handler.setWrapDataSize(
                 hello.fragmentBytesMax() == 0 ? recordBytes : Math.min(recordBytes, hello.fragmentBytesMax()));
         return handler;

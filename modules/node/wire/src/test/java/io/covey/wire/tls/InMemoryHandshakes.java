@@ -20,6 +20,7 @@ import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -46,7 +47,7 @@ final class InMemoryHandshakes {
                         null,
                         trusted::revocation,
                         () -> javaTls,
-                        TlsProfile.DEFAULT),
+                        new AtomicReference<>(TlsProfile.DEFAULT)),
                 ListenerSettings.tcp("tls", "127.0.0.1", 0));
         clientKey = new FixedKey(chain);
         client.init(new KeyManager[] {clientKey}, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);

@@ -52,6 +52,12 @@ public final class StatusCommands {
         }
     }
 
+    private static void printRestartRequired(String node, @Nullable List<String> keys) {
+        if (keys != null) {
+            System.out.println(printable(node + ": restart required for " + String.join(", ", keys)));
+        }
+    }
+
     /** Implements {@code covey status}. */
     @Command(
             name = "status",
@@ -93,6 +99,7 @@ public final class StatusCommands {
                         .forEach(line -> System.out.println(printable(line))));
 
                 nodes.forEach(node -> printHiddenKeys(node.name(), node.hiddenKeys()));
+                nodes.forEach(node -> printRestartRequired(node.name(), node.restartRequired()));
                 printDifferences(cluster.differences());
             }
             return ready > 0 && ready == nodes.size() ? status : INCOMPLETE;

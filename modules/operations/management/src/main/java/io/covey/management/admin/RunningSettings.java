@@ -11,7 +11,7 @@ import java.util.Map;
  * {@link io.covey.config.ConfigurationException} for an invalid value.
  */
 public interface RunningSettings {
-    /** Returns the effective configuration. */
+    /** Returns the configuration that the node runs with. A key that needs a restart has its value from the start. */
     Configuration effective();
 
     /** Returns the configuration that these overrides would give, without applying it. */
@@ -32,6 +32,11 @@ public interface RunningSettings {
 
     /** Returns the keys whose configured value a runtime override replaces with another. Does not block. */
     default List<String> hiddenKeys() {
+        return List.of();
+    }
+
+    /** Returns the keys that the last reload has left for a restart. Does not block. */
+    default List<String> restartRequired() {
         return List.of();
     }
 }

@@ -185,7 +185,8 @@ public final class ClusterRoutes implements Routes {
                                 metrics.dropped(DropReason.SESSION_CLOSED))),
                 onDisk.bytesMax() > 0 ? queuesOnDisk(onDisk) : null,
                 plugins.isEmpty() ? null : plugins,
-                hidden.isEmpty() ? null : hidden);
+                hidden.isEmpty() ? null : hidden,
+                settings.restartRequired().isEmpty() ? null : settings.restartRequired());
     }
 
     private static @Nullable FailoverMemory failoverMemory(Meters meters) {

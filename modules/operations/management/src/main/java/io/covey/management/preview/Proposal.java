@@ -54,8 +54,7 @@ record Proposal(
      */
     static Proposal of(
             ProposedChange change, RunningSettings settings, Administration state, AuthenticatorChain chain) {
-        Configuration before =
-                settings.preview(new Overrides.Edit(Map.of(), Set.of()), false).applicable();
+        Configuration before = settings.effective();
         String reset = change.reset();
         Overrides.Edit edit = new Overrides.Edit(
                 before.withoutMaskedValues(Objects.requireNonNullElse(change.settings(), Map.of())),

@@ -54,11 +54,12 @@ class ClusterRoutesTest {
         port.close();
     }
 
-    private volatile ConfigurationState configuration = new ConfigurationState(settings(), List.of(), "");
+    private volatile ConfigurationState configuration = new ConfigurationState(settings(), List.of(), List.of(), "");
 
     @Test
     void reportsHiddenKeysAndAFileThatPreventsTheNextStart() throws Exception {
-        configuration = new ConfigurationState(settings(), List.of("access.rules"), "auth.password-file: no such file");
+        configuration = new ConfigurationState(
+                settings(), List.of("access.rules"), List.of(), "auth.password-file: no such file");
 
         assertThat(node(SpillUsage.NONE).getJsonArray("hiddenKeys")).containsExactly("access.rules");
         assertThat(port.get("/api/v1/nodes").getJsonArray("stopBlockers").encode())
@@ -81,7 +82,7 @@ class ClusterRoutesTest {
     }
 
     private String nodesWith(String assignment) throws Exception {
-        configuration = new ConfigurationState(settings(assignment), List.of(), "");
+        configuration = new ConfigurationState(settings(assignment), List.of(), List.of(), "");
         return port.get("/api/v1/nodes").encode();
     }
 

@@ -190,6 +190,7 @@ public final class ManagementPort {
         return new ConfigurationState(
                 effectiveConfiguration(),
                 changed == null ? List.of() : changed.hiddenKeys(),
+                changed == null ? List.of() : changed.restartRequired(),
                 check == null ? "" : check.error());
     }
 

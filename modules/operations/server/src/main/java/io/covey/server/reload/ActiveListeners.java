@@ -85,7 +85,11 @@ public final class ActiveListeners {
         added.stream()
                 .filter(each -> removed.stream().noneMatch(gone -> gone.port() == each.port()))
                 .forEach(each -> requireFreePort(each, now));
-        return () -> change(next, removed, added, authentication);
+        Runnable adjust = next.prepareOpenListeners();
+        return () -> {
+            adjust.run();
+            change(next, removed, added, authentication);
+        };
     }
 
     private synchronized void use(ServerSettings next) {
@@ -169,5 +173,16 @@ public final class ActiveListeners {
         if (!error.isEmpty()) {
             throw new ConfigurationException(error);
         }
+    }
+
+    /** Returns the names of the configured listeners that did not open. */
+    public List<String> failed() {
+        ServerSettings now = settings;
+        return now.configuration().listeners().stream()
+                .map(Configuration.Listener::name)
+                .filter(name -> !openError.isEmpty()
+                        && now.listeners().stream()
+                                .noneMatch(open -> open.name().equals(name)))
+                .toList();
     }
 }

@@ -47,9 +47,6 @@ public final class Reload implements Runnable, RunningSettings {
     /** The active values of the ACL keys. */
     private final Map<String, String> activeRules = new HashMap<>();
 
-    /** The active value of every key, and the keys of the last applied configuration that differ from it. */
-    private ReloadScope scope;
-
     private List<String> appliedFiles;
 
     /** The runtime overrides that the cluster stores. */
@@ -58,7 +55,12 @@ public final class Reload implements Runnable, RunningSettings {
     /** The runtime overrides that were set while the store was unreachable. They precede the stored ones. */
     private Map<String, String> changes = Map.of();
 
+    /** The configuration that was applied last, with the new values of the keys that need a restart. */
+    private Configuration loaded;
+
     private volatile Configuration effective;
+    private volatile List<String> restartRequired = List.of();
+    private List<String> changedStartupFiles = List.of();
     private volatile List<String> hiddenKeys = List.of();
 
     /** The node to which changed settings are applied. */
@@ -95,6 +97,11 @@ public final class Reload implements Runnable, RunningSettings {
             return PreparedChange.NONE;
         }
 
+        /** Returns the listeners of the applied configuration that could not be opened. */
+        default List<String> failedListeners() {
+            return List.of();
+        }
+
         /** Returns the keys whose files have changed, but are read only at startup. */
         default List<String> changedStartupFiles() {
             return List.of();
@@ -108,7 +115,7 @@ public final class Reload implements Runnable, RunningSettings {
     }
 
     /**
-     * @param source loads the configuration again, with the given overrides on top
+     * @param source reads the configuration file again, with the given overrides on top
      * @param started the configuration that the node started with
      */
     public Reload(Function<Map<String, String>, Configuration> source, Reloadable target, Configuration started) {
@@ -116,7 +123,7 @@ public final class Reload implements Runnable, RunningSettings {
         this.target = target;
         this.effective = started;
         this.isDrill = started.get(NodeKeys.DRILL);
-        this.scope = new ReloadScope(started, List.of());
+        this.loaded = started;
         this.appliedFiles = checksums(started);
         RULES.forEach(key -> activeRules.put(key.name(), ruleSetting(started, key)));
         setLevel(started);
@@ -148,17 +155,16 @@ public final class Reload implements Runnable, RunningSettings {
     public synchronized List<String> reload() {
         try {
             target.reloadUsers();
-            Configuration now = load(stored, changes, Set.of());
-            target.checkSinkChange(now);
+            changedStartupFiles = target.changedStartupFiles();
+            Configuration now = load(source, stored, changes, Set.of());
+            checkSinkChange(now);
             // The watcher of access.file waits until the file is stable, and reports errors only to the log.
             apply(now, !now.get(AccessKeys.FILE).isEmpty());
         } catch (ConfigurationException invalid) {
             throw logged(new ConfigurationException(invalid.getMessage() + "; the previous version stays in effect"));
         }
         findHiddenKeys(key -> true);
-        List<String> later = Stream.concat(scope.restartRequired().stream(), target.changedStartupFiles().stream())
-                .distinct()
-                .toList();
+        List<String> later = restartRequired;
         if (!later.isEmpty()) {
             LOG.warn("changed settings require a restart; keys={}", String.join(", ", later));
         }
@@ -183,8 +189,8 @@ public final class Reload implements Runnable, RunningSettings {
      * @throws ConfigurationException if one is invalid; the next call retries
      */
     public synchronized void pollFiles() {
-        if (!checksums(scope.applicable()).equals(appliedFiles)) {
-            apply(effective, false);
+        if (!checksums(effective).equals(appliedFiles)) {
+            apply(loaded, false);
         }
     }
 
@@ -195,15 +201,20 @@ public final class Reload implements Runnable, RunningSettings {
                 .toList();
     }
 
-    /** Applies a configuration completely, or not at all. */
-    private void apply(Configuration now, boolean rereadRules) {
+    private void checkSinkChange(Configuration wanted) {
+        target.checkSinkChange(ReloadScope.of(effective, wanted).applicable());
+    }
+
+    /** Applies all keys that need no restart, or none. No component sees the new value of any other key. */
+    private void apply(Configuration wanted, boolean rereadRules) {
         Configuration before = effective;
-        ReloadScope next = ReloadScope.of(scope.applicable(), now);
-        List<String> files = checksums(next.applicable());
+        ReloadScope next = ReloadScope.of(before, wanted);
+        Configuration now = next.applicable();
+        List<String> files = checksums(now);
         Runnable applyValidations = target.prepareValidations(now);
         Runnable applyGroups = target.prepareGroups(now);
         Runnable applySinks = target.prepareSinks(now);
-        PreparedChange node = target.prepareNode(now, next.applicable());
+        PreparedChange node = target.prepareNode(wanted, now);
         try {
             target.reconfigureBridges(now);
             useOrRevert(now, before, rereadRules);
@@ -215,7 +226,13 @@ public final class Reload implements Runnable, RunningSettings {
         applyGroups.run();
         applySinks.run(); // only now, because a rule that was removed for a moment would have missed messages
         node.apply(); // last, so that the clients of a new listener meet the new rules
-        scope = next;
+        for (String listener : target.failedListeners()) { // so that a corrected address counts as a new listener
+            effective = effective.without("listeners." + listener);
+        }
+        loaded = wanted;
+        restartRequired = Stream.concat(next.restartRequired().stream(), changedStartupFiles.stream())
+                .distinct()
+                .toList();
         appliedFiles = files;
     }
 
@@ -253,33 +270,37 @@ public final class Reload implements Runnable, RunningSettings {
     public synchronized Configuration preview(Map<String, String> values) {
         Map<String, String> all = new TreeMap<>(changes);
         all.putAll(values);
-        Configuration now = load(stored, all, values.keySet());
+        Configuration now = load(loaded::withOverrides, stored, all, values.keySet());
         requireChangeable(values.keySet());
-        return now;
+        return ReloadScope.of(effective, now).applicable();
     }
 
     @Override
     public synchronized ReloadScope preview(Overrides.Edit edit, boolean reloads) {
         if (!reloads && edit.keys().isEmpty()) {
-            return scope;
+            return new ReloadScope(effective, restartRequired);
         }
         Map<String, String> ofCluster = new TreeMap<>(stored);
         ofCluster.keySet().removeAll(edit.reset());
         ofCluster.putAll(edit.set());
         Map<String, String> ofNode = new TreeMap<>(changes);
         edit.keys().forEach(ofNode::remove);
-        Configuration now = load(ofCluster, ofNode, edit.set().keySet());
+        Configuration now = load(
+                reloads ? source : loaded::withOverrides,
+                ofCluster,
+                ofNode,
+                edit.set().keySet());
         requireChangeable(edit.set().keySet());
-        return ReloadScope.of(scope.applicable(), now);
+        return ReloadScope.of(effective, now);
     }
 
     @Override
     public synchronized void change(Map<String, String> values) {
         Map<String, String> all = new TreeMap<>(changes);
         all.putAll(values);
-        Configuration now = load(stored, all, values.keySet());
+        Configuration now = load(loaded::withOverrides, stored, all, values.keySet());
         requireChangeable(values.keySet());
-        target.checkSinkChange(now);
+        checkSinkChange(now);
         apply(now, false);
         changes = all;
         findHiddenKeys(values::containsKey);
@@ -297,16 +318,21 @@ public final class Reload implements Runnable, RunningSettings {
         changed.removeIf(key -> Objects.equals(stored.get(key), values.get(key)));
         Map<String, String> remaining = new TreeMap<>(changes);
         remaining.keySet().removeAll(changed);
-        Configuration now = load(values, remaining, requested);
+        Configuration now = load(loaded::withOverrides, values, remaining, requested);
         requireChangeable(values.keySet());
         if (!requested.isEmpty()) {
-            target.checkSinkChange(now);
+            checkSinkChange(now);
         }
         apply(now, false);
         stored = Map.copyOf(values);
         changes = remaining;
         LOG.info("applied the cluster's runtime overrides; changed={}", String.join(",", changed));
         findHiddenKeys(changed::contains);
+    }
+
+    @Override
+    public List<String> restartRequired() {
+        return restartRequired;
     }
 
     @Override
@@ -321,7 +347,7 @@ public final class Reload implements Runnable, RunningSettings {
         hidden.removeIf(key -> !Configuration.RUNTIME_OVERRIDE.equals(now.source(key)));
         if (!hidden.isEmpty()) {
             try {
-                Configuration configured = source.apply(Map.of());
+                Configuration configured = loaded.withOverrides(Map.of());
                 hidden.removeIf(
                         key -> !configured.isSet(key) || configured.text(key).equals(now.text(key)));
                 hidden.stream().filter(isLogged).forEach(key -> logHidden(key, configured, now));
@@ -344,10 +370,15 @@ public final class Reload implements Runnable, RunningSettings {
                 key);
     }
 
-    private Configuration load(Map<String, String> ofCluster, Map<String, String> ofNode, Set<String> requested) {
+    /** @param from loads the sources of the configuration, with the given overrides on top */
+    private Configuration load(
+            Function<Map<String, String>, Configuration> from,
+            Map<String, String> ofCluster,
+            Map<String, String> ofNode,
+            Set<String> requested) {
         Map<String, String> all = new TreeMap<>(ofCluster);
         all.putAll(ofNode);
-        Set<String> orphans = OrphanedOverrides.find(all, requested, () -> source.apply(Map.of()));
+        Set<String> orphans = OrphanedOverrides.find(all, requested, () -> from.apply(Map.of()));
         if (!orphans.isEmpty()) {
             LOG.warn(
                     "ignoring the overrides of bridges, sinks, groups or validations that are not configured; keys={}; remove"
@@ -355,8 +386,8 @@ public final class Reload implements Runnable, RunningSettings {
                     String.join(",", orphans));
             all.keySet().removeAll(orphans);
         }
-        Configuration loaded = source.apply(all);
-        return isDrill ? Drill.isolate(loaded) : loaded;
+        Configuration wanted = from.apply(all);
+        return isDrill ? Drill.isolate(wanted) : wanted;
     }
 
     private static void requireChangeable(Set<String> keys) {

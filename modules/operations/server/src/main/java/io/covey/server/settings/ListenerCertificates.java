@@ -22,6 +22,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,7 +72,7 @@ public final class ListenerCertificates {
                 identity(configuration, name),
                 chain -> trustManager == null ? null : trustManager.revocation(chain),
                 () -> javaTls || (trustManager != null && trustManager.hasEdDsaOrP521Key()),
-                TlsProfileReader.read(configuration, name));
+                new AtomicReference<>(TlsProfileReader.read(configuration, name)));
     }
 
     /** Returns how client certificates map to user names and client ids, or null if the values in CONNECT are used. */

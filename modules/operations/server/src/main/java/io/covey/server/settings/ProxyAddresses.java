@@ -37,7 +37,7 @@ final class ProxyAddresses {
         return new ForwardedHeader(header, required(ranges(configuration, listener), configuration, listener, key));
     }
 
-    private static List<AddressRange> ranges(Configuration configuration, Configuration.Listener listener) {
+    static List<AddressRange> ranges(Configuration configuration, Configuration.Listener listener) {
         Key<List<String>> key = ListenerKeys.PROXY_ADDRESSES.named(listener.name());
         List<AddressRange> ranges = new ArrayList<>();
         for (String written : configuration.get(key)) {

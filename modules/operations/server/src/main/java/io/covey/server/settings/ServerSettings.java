@@ -7,6 +7,7 @@ import io.covey.bucket.eviction.OfflineDropCounts;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.cluster.ClusterSettings;
+import io.covey.config.AddressRange;
 import io.covey.config.ClusterKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
@@ -27,6 +28,8 @@ import io.covey.validation.Validations;
 import io.covey.wire.channel.ConnectionGate;
 import io.covey.wire.settings.ClientLimits;
 import io.covey.wire.settings.ListenerSettings;
+import io.covey.wire.settings.TlsProfile;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -150,6 +153,23 @@ public record ServerSettings(
                                 .findAny()
                                 .orElse(each))
                         .toList());
+    }
+
+    /** Returns the action that gives the listeners the TLS profiles and proxies of the configuration, for their next connections. */
+    public Runnable prepareOpenListeners() {
+        List<Runnable> changes = new ArrayList<>();
+        for (Configuration.Listener configured : configuration.listeners()) {
+            listeners.stream()
+                    .filter(open -> open.name().equals(configured.name()))
+                    .forEach(open -> {
+                        List<AddressRange> proxies = ProxyAddresses.ranges(configuration, configured);
+                        TlsProfile profile = open.tls() == null
+                                ? TlsProfile.DEFAULT
+                                : TlsProfileReader.read(configuration, open.name());
+                        changes.add(() -> open.adjust(profile, proxies));
+                    });
+        }
+        return () -> changes.forEach(Runnable::run);
     }
 
     /** Returns a copy with other listeners, and the configuration that they were read from. */

@@ -81,7 +81,7 @@ class ReloadTest {
         new Reload(changes -> valid, node, configuration()).run();
         new Reload(changes -> invalid, node, valid).run();
 
-        assertThat(node.sinks).containsExactly(valid);
+        assertThat(node.sinks).extracting(Configuration::describe).containsExactly(valid.describe());
     }
 
     @Test
@@ -90,7 +90,7 @@ class ReloadTest {
 
         new Reload(changes -> invalid, node, configuration()).run();
 
-        assertThat(node.limits).doesNotContain(invalid);
+        assertThat(node.limits).extracting(Configuration::describe).doesNotContain(invalid.describe());
     }
 
     @Test
@@ -99,8 +99,8 @@ class ReloadTest {
 
         new Reload(changes -> now, node, configuration()).run();
 
-        assertThat(node.bridges).containsExactly(now);
-        assertThat(node.limits).containsExactly(now);
+        assertThat(node.bridges).extracting(Configuration::describe).containsExactly(now.describe());
+        assertThat(node.limits).extracting(Configuration::describe).containsExactly(now.describe());
         assertThat(root.getLevel()).isEqualTo(Level.WARN);
     }
 
@@ -115,7 +115,7 @@ class ReloadTest {
         reload.run();
         reload.run();
 
-        assertThat(node.rules).containsExactly(other);
+        assertThat(node.rules).extracting(Configuration::describe).containsExactly(other.describe());
     }
 
     @Test
@@ -192,7 +192,7 @@ class ReloadTest {
         Reload reload = new Reload(changes -> now, node, configuration("access.file=acl", "listeners.old.port=1"));
 
         assertThat(reload.reload()).contains("node.name", "listeners.old.port").doesNotContain("access.file");
-        assertThat(node.rules).containsExactly(now);
+        assertThat(node.rules).containsExactly(reload.effective());
     }
 
     @Test
@@ -212,7 +212,9 @@ class ReloadTest {
     void overridesOfARemovedBridgeAreIgnoredUnlessTheyAreBeingSet() {
         List<String> file = new ArrayList<>(List.of("bridges.old.address=old:1883", "bridges.old.topics=a out 1"));
         Reload reload = new Reload(
-                overrides -> ConfigurationLoader.load(null, Map.of(), file, overrides), new Node(), configuration());
+                overrides -> ConfigurationLoader.load(null, Map.of(), file, overrides),
+                new Node(),
+                ConfigurationLoader.load(null, Map.of(), file));
         reload.applyStored(
                 Map.of(
                         "bridges.old.topics",

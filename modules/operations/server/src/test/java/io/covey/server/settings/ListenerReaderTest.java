@@ -27,10 +27,10 @@ class ListenerReaderTest {
         String on = "listeners.tcp.proxy-protocol=true";
         String named = "listeners.tcp.proxy-addresses=10.0.0.7, fd00::/8";
 
-        assertThat(tcp(List.of(on, named)).proxies())
+        assertThat(tcp(List.of(on, named)).proxies().ranges())
                 .extracting(AddressRange::text)
                 .containsExactly("10.0.0.7", "fd00::/8");
-        assertThat(tcp(List.of(named)).proxies()).isEmpty();
+        assertThat(tcp(List.of(named)).proxies().ranges()).isEmpty();
         assertThatThrownBy(() -> settings(List.of(on)))
                 .hasMessageStartingWith(
                         "listeners.tcp.proxy-addresses: missing while listeners.tcp.proxy-protocol is true (from --set)");
