@@ -621,6 +621,11 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         dropLog.add(drop, System.nanoTime());
     }
 
+    /** Returns the numbers of messages that groups have dropped on this node, by their filter. Thread-safe. */
+    public Map<String, Long> groupDrops() {
+        return dropLog.groupDrops();
+    }
+
     /** Returns what a client's Clean Start last discarded from this node's buckets, or null. Thread-safe. */
     public ClientHistory.@Nullable Discard discardedByCleanStart(String clientId) {
         return dropLog.cleanStartOf(clientId, System.nanoTime());

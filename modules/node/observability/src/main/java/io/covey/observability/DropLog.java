@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * one summary line. Each bridge has limits of its own, so clients never displace a bridge's full queue from the log.
  */
 final class DropLog {
+    private static final int GROUPS_MAX = 10_000;
+
     static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
     static final int SESSIONS_MAX = 20;
 
@@ -67,6 +69,7 @@ final class DropLog {
     private final Map<Kind, PendingDrops> summaries = new HashMap<>();
     private final Map<String, CleanStart> cleanStarts = new LinkedHashMap<>();
     private long cleanStartBytes;
+    private final Map<String, Long> groupDrops = new LinkedHashMap<>();
     private OfflineDropCounts evicted = new OfflineDropCounts();
     private volatile ToLongFunction<String> limits = key -> Long.MAX_VALUE;
 
@@ -81,6 +84,9 @@ final class DropLog {
     synchronized void add(DropReport drop, long nowNanos) {
         if (drop.cause() == DropReport.Cause.CLEAN_START) {
             addCleanStart(drop, nowNanos);
+        }
+        if (drop.receiver().startsWith("$share/")) {
+            countForGroup(drop);
         }
         DropExplanation explanation = DropExplanation.of(drop, limits);
         String limit = explanation.limit();
@@ -103,6 +109,18 @@ final class DropLog {
         } else if (pending.throttle.tryAcquire(nowNanos)) {
             log(pending);
         }
+    }
+
+    private void countForGroup(DropReport drop) {
+        Long before = groupDrops.remove(drop.receiver()); // the order of insertion is then that of the latest drops
+        groupDrops.put(drop.receiver(), drop.count() + (before == null ? 0 : before));
+        if (groupDrops.size() > GROUPS_MAX) {
+            groupDrops.remove(groupDrops.keySet().iterator().next());
+        }
+    }
+
+    synchronized Map<String, Long> groupDrops() {
+        return Map.copyOf(groupDrops);
     }
 
     private void addCleanStart(DropReport drop, long nowNanos) {

@@ -62,5 +62,7 @@ public final class RebalanceApi {
             @Doc("the state in English") String detail,
             @Doc("the node that runs the rebalance") String coordinator,
             @Doc("in cluster time (RFC 3339)") Instant startedAt,
-            @Doc("the number of connections closed so far") long closed) {}
+            @Doc("the number of connections closed so far") long closed,
+            @Doc("how many connections the cluster has lost during the rebalance, but at most closed")
+                    long notReturned) {}
 }

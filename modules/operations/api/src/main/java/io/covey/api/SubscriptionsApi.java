@@ -33,7 +33,23 @@ public final class SubscriptionsApi {
             .error(409, "The cluster is at format version 8")
             .build(GroupKey.class, GroupDetails.class);
 
+    public static final Endpoint<Void, GroupDropList> GROUP_DROPS = Endpoint.get("/api/v1/subscriptions/drops")
+            .id("getSharedGroupDrops")
+            .summary("List the Shared Subscription groups that have dropped messages")
+            .description("Each node counts since its start, for the 10,000 groups with the latest drops.")
+            .build(Void.class, GroupDropList.class);
+
     private SubscriptionsApi() {}
+
+    /** The response of {@link #GROUP_DROPS}. */
+    public record GroupDropList(List<GroupDrops> groups, Missing missing) {}
+
+    /** An element of {@link GroupDropList#groups}. */
+    public record GroupDrops(
+            @Doc("$share/NAME/FILTER, with the prefix of its tenant") String group,
+            @Doc("what members subscribe to") String subscription,
+            @Doc("the tenant of the members") @Nullable String tenant,
+            @Doc("the messages that did not fit in the group, expired or were evicted") long dropped) {}
 
     /** The request of {@link #RECEIVERS}. */
     public record ReceiverQuery(

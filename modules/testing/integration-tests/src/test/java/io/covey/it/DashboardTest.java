@@ -78,6 +78,7 @@ class DashboardTest {
                 List.of(
                         "auth.password-file=" + users,
                         "auth.allow-anonymous=true",
+                        "access.allow-without-rules=true",
                         "validations.lamp.topics=home/lamp",
                         "validations.lamp.condition=payload = 'on'"));
         node.awaitReady();
@@ -292,6 +293,8 @@ class DashboardTest {
         browser.awaitText("for whom?");
         browser.named("Move the queue").click();
         browser.type("Target client id", "heir");
+        browser.named("Preview").click();
+        browser.awaitText("This affects 1 client, 1 message");
         browser.find("dialog button.main").click();
         browser.awaitText("Done for 1 client");
         browser.named("Close").click();
@@ -314,9 +317,9 @@ class DashboardTest {
         browser.type("Topic contains", "stale");
         browser.awaitText("open since spring");
         browser.named("Delete").click();
-        browser.awaitText("This deletes 1 message");
+        browser.awaitText("This deletes 1 retained message");
         browser.find("dialog button.main").click();
-        browser.awaitText("Deleted 1 message");
+        browser.awaitText("Deleted 1 retained message");
         browser.named("Close").click();
         browser.awaitText("No retained message matches");
         assertThat(node.get("/api/v1/retained")).contains("fresh/door").doesNotContain("stale/door");

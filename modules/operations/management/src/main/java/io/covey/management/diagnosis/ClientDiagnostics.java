@@ -58,7 +58,7 @@ final class ClientDiagnostics {
     /** A known client id with a similar spelling, or the empty string. */
     String near = "";
 
-    /** The ACL rule that denies subscribing to the topic; null if that is allowed or the client is offline. */
+    /** The ACL rule that denies subscribing to the topic; null if that is allowed or unknown. */
     @Nullable
     String subscribeForbidden;
 
@@ -86,9 +86,13 @@ final class ClientDiagnostics {
     @Nullable
     Identity identity;
 
-    /** The ACL rule that denies publishing to the topic; null if that is allowed or the client is offline. */
+    /** The ACL rule that denies publishing to the topic; null if that is allowed or unknown. */
     @Nullable
     String publishForbidden;
+
+    /** The user as whom the ACL of an offline client was checked; empty if anonymous, null if it was not checked. */
+    @Nullable
+    String checkedAs;
 
     /** Whether the caller must not see anything that quotes a payload. */
     boolean hidesPayloads;

@@ -327,6 +327,9 @@ final class Diagnosis {
     // Findings about the topic.
 
     private void explainTopic(SessionReport session) {
+        if (session.live() == null) {
+            findings.addOfflineAcl();
+        }
         List<Subscription> matching = session.subscriptions().stream()
                 .filter(each -> TopicFilters.matches(TopicFilters.plainFilter(each.filter()), topic))
                 .toList();
@@ -342,7 +345,7 @@ final class Diagnosis {
                     "qos",
                     Integer.toString(each.qos().value()));
         }
-        if (session.live() != null) {
+        if (session.live() != null || facts.checkedAs != null) {
             if (facts.receiveForbidden != null
                     && matching.stream().allMatch(each -> facts.groups.containsKey(each.filter()))) {
                 add(

@@ -4,6 +4,7 @@ import io.covey.api.DiagnosisApi;
 import io.covey.api.DiagnosisApi.Explanation;
 import io.covey.api.SubscriptionsApi.ReceiverQuery;
 import io.covey.api.ValidationsApi.ValidationView;
+import io.covey.auth.AuthenticatorChain;
 import io.covey.broker.Node;
 import io.covey.broker.memory.MemoryKind;
 import io.covey.broker.operator.ClientWaits;
@@ -81,6 +82,7 @@ public final class ExplainRoutes implements Routes {
     private final Validations validations;
     private final LoadHistory load;
     private final SimilarClientIds near;
+    private final OfflineAcl offlineAcl;
 
     private record ClueRequest(String client, @Nullable String topic) {}
 
@@ -94,7 +96,8 @@ public final class ExplainRoutes implements Routes {
             BrokerMetrics metrics,
             Sinks sinks,
             ValidationReports reports,
-            LoadHistory load) {
+            LoadHistory load,
+            AuthenticatorChain chain) {
         this.vertx = vertx;
         this.clusterRpc = clusterRpc;
         this.histories = histories;
@@ -105,6 +108,7 @@ public final class ExplainRoutes implements Routes {
         this.reports = reports;
         this.validations = reports.own();
         this.load = load;
+        this.offlineAcl = new OfflineAcl(chain);
         this.near = new SimilarClientIds(vertx, clusterRpc, sessions, metrics.history());
         clusterRpc.on(CLUES, this::respondWithDiagnostics);
     }
@@ -137,7 +141,9 @@ public final class ExplainRoutes implements Routes {
         Node node = broker.requireServing();
         facts.tenants = node.tenants();
         facts.hidesPayloads = Responses.hidesPayloads(reply.context());
-        FactCollector gathering = new FactCollector(facts, () -> validate(reply, facts));
+        FactCollector gathering = new FactCollector(facts, () -> offlineAcl
+                .check(facts, vertx.getOrCreateContext())
+                .onComplete(checked -> validate(reply, facts)));
         gathering.askSession(node.partitionOfClient(facts.client));
         gathering.askHistory();
         gathering.askClues();

@@ -317,6 +317,8 @@ public enum Finding {
     SUBSCRIBED(Result.OK, "The subscription to {filter} (QoS {qos}) matches the topic."),
     MAY_PUBLISH(Result.OK, "The ACL allows the client to publish to the topic."),
     PUBLISH_ACL_UNKNOWN(Result.UNKNOWN, "{client} is not connected, so its ACL was not checked."),
+    ACL_AS_USER(Result.INFO, "{client} is not connected, so the ACL was checked for its last user, {user}."),
+    ACL_AS_ANONYMOUS(Result.INFO, "{client} is not connected, so the ACL was checked for an anonymous client."),
     MAY_RECEIVE(Result.OK, "The ACL allows the client to receive the topic."),
     PUBLISHED(Result.OK, "Messages were published to {topic}."),
     RETAINED(

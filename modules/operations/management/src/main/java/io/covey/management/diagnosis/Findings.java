@@ -28,6 +28,18 @@ final class Findings {
         return all.stream().anyMatch(found -> found.finding.isVerdict());
     }
 
+    /** Adds as whom the ACL of an offline client was checked, or that it was not. */
+    void addOfflineAcl() {
+        String user = facts.checkedAs;
+        if (user == null) {
+            add(Finding.PUBLISH_ACL_UNKNOWN);
+        } else if (user.isEmpty()) {
+            add(Finding.ACL_AS_ANONYMOUS);
+        } else {
+            add(Finding.ACL_AS_USER, "user", user);
+        }
+    }
+
     /** Adds what is missing from the facts, and returns the API response. */
     Explanation conclude() {
         if (!facts.silentNodes.isEmpty() || !facts.missingPartitions.isEmpty()) {

@@ -12,16 +12,18 @@ final class PublisherFindings {
 
     static void add(ClientDiagnostics facts, Findings findings) {
         if (facts.identity == null) {
-            findings.add(Finding.PUBLISH_ACL_UNKNOWN);
-        } else if (facts.publishForbidden != null) {
+            findings.addOfflineAcl();
+        }
+        if (facts.publishForbidden != null) {
             findings.add(Finding.PUBLISH_FORBIDDEN, "rule", Findings.rule(facts.publishForbidden));
-        } else {
+        } else if (facts.identity != null || facts.checkedAs != null) {
             findings.add(Finding.MAY_PUBLISH);
         }
         addValidations(facts, findings);
         addReceivers(facts, findings);
         if (!findings.hasVerdict()) {
-            findings.add(facts.identity == null ? Finding.PAYLOAD_FINE : Finding.PUBLISH_FINE);
+            findings.add(
+                    facts.identity == null && facts.checkedAs == null ? Finding.PAYLOAD_FINE : Finding.PUBLISH_FINE);
         }
     }
 

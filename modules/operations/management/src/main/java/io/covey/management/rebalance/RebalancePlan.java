@@ -22,9 +22,15 @@ final class RebalancePlan {
     /** The required progress, as a fraction of what a random load balancer achieves. */
     private static final double PROGRESS_MIN = 0.2;
 
+    /** One in this many closed connections may stay away, because clients also leave for other reasons. */
+    private static final int CLOSES_PER_LOSS = 100;
+
     private final int rate;
+    private final int initialTotal;
     private final Map<String, Integer> surplus = new TreeMap<>();
     private RebalanceState state = RebalanceState.RUNNING;
+    private int closedTotal;
+    private int notReturned;
     private int waveSize;
     private int waveRemaining;
     private int totalBeforeWave;
@@ -37,6 +43,7 @@ final class RebalancePlan {
     /** @param rate the maximum number of closes per step */
     RebalancePlan(int rate, Distribution initial) {
         this.rate = rate;
+        this.initialTotal = initial.total();
         this.beforeSample = initial;
         this.bestImbalance = initial.imbalance();
         startWave(initial);
@@ -44,6 +51,11 @@ final class RebalancePlan {
 
     RebalanceState state() {
         return state;
+    }
+
+    /** Returns how many connections the cluster had lost at the last step, but at most the number of closes. */
+    int notReturned() {
+        return notReturned;
     }
 
     /** Ends the rebalance, unless it has already ended. */
@@ -55,6 +67,7 @@ final class RebalancePlan {
 
     /** Returns the number of connections that each node must close now. Call it at most once per second. */
     Map<String, Integer> step(Distribution now, long nowMillis) {
+        notReturned = Math.max(0, Math.min(closedTotal, initialTotal - now.total()));
         if (state == RebalanceState.RUNNING && waveRemaining == 0) {
             awaitReconnects(now, nowMillis);
         }
@@ -65,6 +78,7 @@ final class RebalancePlan {
             surplus.merge(fullest, -1, Integer::sum);
             closes.merge(fullest, 1, Integer::sum);
             waveRemaining--;
+            closedTotal++;
             lastCloseMillis = nowMillis;
         }
         return closes;
@@ -72,10 +86,12 @@ final class RebalancePlan {
 
     private void awaitReconnects(Distribution now, long nowMillis) {
         int offline = totalBeforeWave - now.total();
-        if (offline > waveSize / 10 && nowMillis - lastCloseMillis < RECONNECT_TIMEOUT_MILLIS) {
+        // Clients that stay away also even out the nodes, so an even distribution alone is no success.
+        boolean lacksClients = now.isBalanced() && notReturned > closedTotal / CLOSES_PER_LOSS;
+        if ((offline > waveSize / 10 || lacksClients) && nowMillis - lastCloseMillis < RECONNECT_TIMEOUT_MILLIS) {
             return;
         }
-        if (offline > waveSize / 2) {
+        if (offline > waveSize / 2 || lacksClients) {
             stop(RebalanceState.CLIENTS_OFFLINE);
         } else {
             startWave(now);

@@ -9,7 +9,7 @@ enum RebalanceState {
             "clientsReturn",
             "clients keep returning to the same nodes; turn off session affinity, and check that they can reach"
                     + " every node"),
-    CLIENTS_OFFLINE("clientsOffline", "most disconnected clients did not reconnect within two minutes"),
+    CLIENTS_OFFLINE("clientsOffline", "disconnected clients did not reconnect within two minutes"),
     INTERRUPTED("interrupted", "a node joined, left or stopped responding; retry when the cluster is stable");
 
     /** The name in the REST API. */

@@ -53,7 +53,8 @@ final class Rebalancer {
         }
 
         RebalanceRun describe() {
-            return new RebalanceRun(plan.state().id, plan.state().detail, self.name(), startedAt, closed);
+            return new RebalanceRun(
+                    plan.state().id, plan.state().detail, self.name(), startedAt, closed, plan.notReturned());
         }
     }
 
@@ -203,7 +204,12 @@ final class Rebalancer {
         if (result == RebalanceState.BALANCED || result == RebalanceState.CANCELLED) {
             LOG.info("rebalance finished; result={} closed={}", result.id, run.closed);
         } else {
-            LOG.warn("rebalance stopped; result={} closed={}; {}", result.id, run.closed, result.detail);
+            LOG.warn(
+                    "rebalance stopped; result={} closed={} notReturned={}; {}",
+                    result.id,
+                    run.closed,
+                    run.plan.notReturned(),
+                    result.detail);
         }
     }
 }

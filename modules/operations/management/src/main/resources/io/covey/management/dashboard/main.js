@@ -3,7 +3,7 @@ import {html, render} from './common/page.js';
 import {useEffect, useState} from './lib/hooks.js';
 import {useAnswer} from './common/api.js';
 import {caller, choose, language, languages, t} from './i18n/text.js';
-import {Failure, address} from './common/parts.js';
+import {Failure, Notice, address} from './common/parts.js';
 import {AclRules} from './access/acl.js';
 import {Backup} from './cluster/backup.js';
 import {Bans} from './access/bans.js';
@@ -31,6 +31,7 @@ import {Topics} from './messages/topics.js';
 import {BusiestTopics} from './messages/traffic.js';
 import {Users} from './access/users.js';
 import {Validations} from './integration/validations.js';
+import {keepFocus} from './common/focus.js';
 import {setSignedIn, signOut} from './common/session.js';
 
 /** Polling renews a session also on a page that sends no requests. */
@@ -137,6 +138,7 @@ function Frame() {
     </nav>
     <main id="main" tabindex="-1">
       ${me.failure && !me.answer && html`<${Failure} failure=${me.failure} again=${me.reload} />`}
+      ${me.failure?.status === 0 && me.answer && html`<${Notice} kind="bad" live className="stale" title=${t('frame.disconnected', {node: me.answer.node})} />`}
       ${me.answer && html`<${Page} key=${shown[0] + (at.parameters.id ?? '')} me=${me.answer} hasTenants=${hasTenants} mayChange=${me.answer.role === 'operate'} ...${at} />`}
     </main>`;
 }
@@ -145,4 +147,5 @@ if (location.search === '?signed-in') {
   history.replaceState(null, '', location.pathname + location.hash);
 }
 document.documentElement.lang = language;
+keepFocus();
 render(html`<${Frame} />`, document.getElementById('page'));

@@ -99,6 +99,22 @@ class RebalancerTest {
         assertThat(manual.run().state()).isEqualTo("balanced");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {3, 12, 27})
+    void anEvenDistributionIsNoSuccessWhileClientsAreMissing(int missing) {
+        SimulatedFleet fleet = new SimulatedFleet(false, 1, 45, 45, 0);
+        fleet.start(0);
+        fleet.reconnectSeconds = 10_000;
+        fleet.pass(1);
+        fleet.nodes.forEach(node -> node.connections = 30 - missing / 3);
+
+        fleet.pass(60);
+        assertThat(fleet.run().state()).isEqualTo("running");
+        fleet.pass(70);
+        assertThat(fleet.run().state()).isEqualTo("clientsOffline");
+        assertThat(fleet.run().notReturned()).isEqualTo(missing);
+    }
+
     @Test
     void itStopsAfterOneWaveIfClientsDoNotReconnect() {
         manual.reconnectSeconds = 10_000;

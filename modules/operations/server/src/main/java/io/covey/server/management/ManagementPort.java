@@ -58,6 +58,7 @@ import io.covey.management.query.FindingSource;
 import io.covey.management.rebalance.RebalanceRoutes;
 import io.covey.management.tenants.TenantRoutes;
 import io.covey.management.topics.DelayedRoutes;
+import io.covey.management.topics.GroupDropRoutes;
 import io.covey.management.topics.SubscriptionRoutes;
 import io.covey.management.topics.TopicRoutes;
 import io.covey.management.topics.TopicTreeRoutes;
@@ -341,7 +342,8 @@ public final class ManagementPort {
                 new ManualRoutes(),
                 new TraceRoutes(vertx, rpc, node, settings.nodeName(), () -> effectiveConfiguration()
                         .get(NodeKeys.LOG_HIDE_USER_NAMES)),
-                new ExplainRoutes(vertx, rpc, histories, node, node, metrics, sinks, reports, load),
+                new ExplainRoutes(
+                        vertx, rpc, histories, node, node, metrics, sinks, reports, load, administration.chain()),
                 new OpenApiRoutes(settings.nodeName(), cluster),
                 status,
                 new RebalanceRoutes(vertx, node, rpc, health, metrics.meters(), this::effectiveConfiguration),
@@ -355,6 +357,7 @@ public final class ManagementPort {
                 new TopicTreeRoutes(vertx, node, rpc, roster, metrics.traffic(), node::clusterMillis, payloads),
                 new TrafficRoutes(rpc, metrics.traffic(), node::clusterMillis),
                 new SubscriptionRoutes(vertx, node, rpc),
+                new GroupDropRoutes(rpc, metrics),
                 new DelayedRoutes(vertx, node, payloads),
                 new ListenerRoutes(rpc, listeners::all),
                 new BackupRoutes(vertx, backup, administration.state(), metrics.meters()),

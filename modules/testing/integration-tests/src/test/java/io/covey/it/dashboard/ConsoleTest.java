@@ -188,9 +188,9 @@ class ConsoleTest {
                     .retain("old/ab", "m", 1);
             browser.go("topics?topic=old%2Fa");
             browser.named("Delete retained messages").click();
-            browser.awaitText("This deletes 2 messages");
+            browser.awaitText("This deletes 2 retained messages");
             browser.find("dialog button.main").click();
-            browser.awaitText("Deleted 2 messages");
+            browser.awaitText("Deleted 2 retained messages");
             browser.named("Close").click();
 
             assertThat(list("retained?filter=old/%23", "messages"))

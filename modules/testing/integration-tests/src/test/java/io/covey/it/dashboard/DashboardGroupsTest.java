@@ -37,7 +37,9 @@ class DashboardGroupsTest {
             browser.awaitText("$share/jobs/jobs/#");
             browser.named("Edit").click();
             browser.type("Maximum deliveries", "1");
-            confirm(browser, "Save");
+            browser.named("Save").click();
+            browser.awaitText("their effect is not predicted: groups.jobs.max-deliveries");
+            confirm(browser, "Apply the change");
 
             failOneJob(node);
             browser.go("overview");
@@ -48,7 +50,7 @@ class DashboardGroupsTest {
             browser.awaitText("1 (");
 
             browser.named("Delete").click();
-            browser.awaitText("The messages (1) are deleted");
+            browser.awaitText("This deletes 1 group, 1 message, 0 dead letters");
             browser.find("dialog button.danger").click();
             browser.named("Close").click();
             browser.awaitText("No group is declared");

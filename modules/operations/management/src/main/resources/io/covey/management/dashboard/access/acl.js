@@ -1,9 +1,10 @@
 // The ACL rules that apply to all clients, and a form that tests an operation against them.
-import {html} from '../common/page.js';
+import {html, useEffect} from '../common/page.js';
 import {ask, useAnswer, withQuery} from '../common/api.js';
 import {source, t} from '../i18n/text.js';
 import {Answered, Card, Failure, Field, Notice, Said, Title, useWork} from '../common/parts.js';
 import {Change, linesOf, write} from '../common/change.js';
+import {effectOf} from '../common/effect.js';
 import {Reset} from '../configuration/configuration.js';
 
 /** @typedef {{path: string, listener: string | null, lines: {number: number, text: string}[], total: number}} AclFile */
@@ -13,9 +14,11 @@ const KEY = 'access.rules';
 
 /** @param {{acl: Acl, done: () => void}} properties */
 function Edit({acl, done}) {
-  /** @param {Record<string, string>} fields */
-  const send = (fields) => write('PATCH', 'configuration', {[KEY]: linesOf(fields.rules).join('; ')}, {version: acl.version});
-  return html`<div class="actions"><${Change} text=${t('acl.edit')} send=${send} done=${done}>
+  /** @typedef {Record<string, string>} Fields */
+  const settings = (/** @type {Fields} */ fields) => ({[KEY]: linesOf(fields.rules).join('; ')});
+  const send = (/** @type {Fields} */ fields) => write('PATCH', 'configuration', settings(fields), {version: acl.version});
+  const review = (/** @type {Fields} */ fields) => effectOf({settings: settings(fields)});
+  return html`<div class="actions"><${Change} text=${t('acl.edit')} send=${send} review=${review} done=${done}>
       <${Field} label=${t('acl.rules')} hint=${t('acl.firstMatch')}>
         <textarea name="rules" rows="8" defaultValue=${acl.rules.join('\n')} placeholder="allow publish meters/%c/#" spellcheck=${false} /><//><//>
     ${acl.overridden && html`<${Reset} setting=${{key: KEY}} done=${done} />`}</div>`;
@@ -41,15 +44,16 @@ function FileRules({file}) {
     ${file.total > file.lines.length && html`<p class="faint">${t('acl.firstLines', {n: file.lines.length, all: file.total})}</p>`}<//>`;
 }
 
-/** @param {{listeners: string[]}} properties the listeners that have their own ACL file */
-function Tester({listeners}) {
+/** @param {{acl: Acl | null, listeners: string[]}} properties the listeners are those that have their own ACL file */
+function Tester({acl, listeners}) {
   const work = useWork((/** @type {object} */ fields) => ask(withQuery('acl/test', fields)));
+  useEffect(() => () => acl && work.clear(), [acl]); // a result is about the rules before a change
   /** @param {SubmitEvent} event */
   function submit(event) {
     event.preventDefault();
     work.run(Object.fromEntries(new FormData(/** @type {HTMLFormElement} */ (event.target))));
   }
-  return html`<${Card} title=${t('acl.testTitle')}><form class="stack" onSubmit=${submit}>
+  return html`<${Card} title=${t('acl.testTitle')}><form class="stack" onSubmit=${submit} onInput=${work.clear}>
     <div class="row">
       <${Field} label=${t('acl.operation')}><select name="action">
         <option value="publish">${t('common.publish')}</option><option value="subscribe">${t('common.subscribe')}</option></select><//>
@@ -80,5 +84,5 @@ export function AclRules({mayChange}) {
       ${acl.source !== 'default' && html`<p class="faint">${t('acl.source', {source: acl.overridden ? t('configuration.runtimeOverride') : source(acl.source)})}</p>`}
       ${mayChange && html`<${Edit} acl=${acl} done=${found.reload} />`}`}<//><//>
     ${files.map((file) => html`<${FileRules} file=${file} />`)}
-    <${Tester} listeners=${files.flatMap((file) => file.listener ?? [])} />`;
+    <${Tester} acl=${found.answer} listeners=${files.flatMap((file) => file.listener ?? [])} />`;
 }

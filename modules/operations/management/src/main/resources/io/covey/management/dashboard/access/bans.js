@@ -1,30 +1,55 @@
 // The bans of client ids, users and addresses.
 import {html} from '../common/page.js';
 import {ask, useAnswer, withQuery} from '../common/api.js';
-import {caller, clock, duration, t} from '../i18n/text.js';
+import {caller, clock, t} from '../i18n/text.js';
 import {Answered, Card, Field, Said, Table, Title} from '../common/parts.js';
 import {Change, write} from '../common/change.js';
+import {Duration} from '../common/controls.js';
 import {ExportCsv} from '../common/csv.js';
 
 /** @typedef {{type: string, value: string, reason: string, by: string, until: string | null}} Ban */
 
 /** @type {Record<string, unknown>} */
 const TYPES = {client: t('common.clientId'), user: t('common.user'), address: t('bans.addressOrNetwork')};
-const SECONDS = [900, 3_600, 86_400, 7 * 86_400];
 const REFRESH_SECONDS = 10;
+const CONFLICT = 409;
+const TENANT_PREFIX = /^\$tenants\/([^/]+)\//;
 
-/** The form fields `seconds` and `reason`. */
-export function BanTerms() {
-  return html`<${Field} label=${t('bans.duration')}><select name="seconds"><option value="0">${t('bans.permanent')}</option>
-      ${SECONDS.map((seconds) => html`<option value=${seconds}>${duration(seconds)}</option>`)}</select><//>
-    <${Field} label=${t('bans.reason')}><input name="reason" maxlength="500" /><//>`;
+function useHasTenants() {
+  return Boolean(useAnswer('tenants?limit=0').answer?.enabled);
+}
+
+/**
+ * The form fields that `addBan` reads.
+ *
+ * @param {{values?: string[]}} properties what is banned, if that is fixed
+ */
+export function BanTerms({values}) {
+  const asksTenant = useHasTenants() && !values?.every((value) => TENANT_PREFIX.test(value));
+  return html`${asksTenant && html`<${Field} label=${t('tenants.tenant')} hint=${t('bans.tenantHint')}>
+      <input name="tenant" placeholder=${t('bans.allTenants')} spellcheck=${false} /><//>`}
+    <${Duration} label=${t('bans.duration')} name="seconds" placeholder=${t('bans.permanent')} />
+    <${Field} label=${t('bans.reason')}><input name="reason" maxlength="500" /><//>
+    <label class="check"><input type="checkbox" name="replace" value="true" />${t('bans.replace')}</label>`;
+}
+
+/** @param {Record<string, string>} fields type, value and those of `BanTerms` */
+export async function addBan({type, value, tenant, seconds, reason, replace}) {
+  if (tenant && type === 'address') {
+    throw new Error(String(t('bans.addressHasNoTenant')));
+  }
+  const scoped = tenant && !TENANT_PREFIX.test(value) ? `$tenants/${tenant}/${value}` : value;
+  try {
+    return await write('POST', 'bans', {type, value: scoped, reason, seconds: Number(seconds), replace: Boolean(replace)});
+  } catch (cause) {
+    const {status, message} = /** @type {Error & {status?: number}} */ (cause);
+    throw status === CONFLICT && message.includes('longer ban') ? new Error(String(t('bans.longerExists', {value: scoped})), {cause}) : cause;
+  }
 }
 
 /** @param {{clientId?: string, kind?: string, done?: () => void}} properties */
 export function AddBan({clientId = '', kind, done}) {
-  /** @param {Record<string, string>} fields */
-  const send = (fields) => write('POST', 'bans', {...fields, seconds: Number(fields.seconds)});
-  return html`<${Change} text=${clientId ? t('bans.ban') : t('bans.add')} confirm=${t('bans.ban')} kind=${kind} send=${send} done=${done}>
+  return html`<${Change} text=${clientId ? t('bans.ban') : t('bans.add')} confirm=${t('bans.ban')} kind=${kind} send=${addBan} done=${done}>
     <p>${t('bans.effect')}</p>
     <${Field} label=${t('bans.type')}><select name="type">${Object.entries(TYPES).map(([type, text]) => html`<option value=${type}>${text}</option>`)}</select><//>
     <${Field} label=${t('configuration.value')}><input name="value" required defaultValue=${clientId} spellcheck=${false} /><//>
@@ -45,6 +70,9 @@ export function Bans({mayChange}) {
     ['', (ban) => mayChange && html`<${Change} text=${t('bans.lift')} confirm=${t('bans.lift')} done=${found.reload}
       send=${() => ask(withQuery('bans', {type: ban.type, value: ban.value}), {method: 'DELETE'})}><p><b><${Said} text=${ban.value} /></b></p><//>`],
   ];
+  if (useHasTenants()) {
+    columns.splice(2, 0, [t('tenants.tenant'), (ban) => TENANT_PREFIX.exec(ban.value)?.[1] ?? t('bans.allTenants')]);
+  }
   return html`<${Title} text=${t('bans.title')}><${ExportCsv} path="bans" list="bans" />${mayChange && html`<${AddBan} kind="main" done=${found.reload} />`}<//>
     <${Card}><${Answered} from=${found}>${(/** @type {{bans: Ban[]}} */ answer) => html`
       <${Table} label=${t('bans.title')} rows=${answer.bans} keyOf=${(/** @type {Ban} */ ban) => `${ban.type}/${ban.value}`}

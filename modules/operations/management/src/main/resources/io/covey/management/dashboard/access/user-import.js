@@ -2,7 +2,7 @@
 import {html, useState} from '../common/page.js';
 import {t} from '../i18n/text.js';
 import {withQuery} from '../common/api.js';
-import {Field, Said} from '../common/parts.js';
+import {Field, Notice, Said} from '../common/parts.js';
 import {Change, write} from '../common/change.js';
 import {Choice} from '../common/controls.js';
 
@@ -41,12 +41,26 @@ export function ImportUsers({done}) {
   /**
    * @param {Record<string, string>} fields
    * @param {FormData} form
+   * @param {{token?: string} | null} [reviewed]
    */
-  async function send({encoding, iterations, dryRun, prune}, form) {
+  async function send({encoding, iterations, dryRun, prune}, form, reviewed) {
     const bytes = new Uint8Array(await /** @type {File} */ (form.get('file')).arrayBuffer());
-    return write('POST', withQuery(`users/import`, {dryRun, prune}), {passwordFile: decode(bytes, encoding), hashAlgorithm, iterations}, {timeoutMillis: TIMEOUT_MILLIS});
+    return write('POST', withQuery(`users/import`, {dryRun, prune, confirm: reviewed?.token}),
+      {passwordFile: decode(bytes, encoding), hashAlgorithm, iterations}, {timeoutMillis: TIMEOUT_MILLIS});
   }
-  return html`<${Change} text=${t('users.importUsers')} confirm=${t('users.importConfirm')} kind="" send=${send} outcome=${outcome} done=${done}>
+  /**
+   * @param {Record<string, string>} fields
+   * @param {FormData} form
+   */
+  async function review(fields, form) {
+    if (!fields.prune || fields.dryRun) {
+      return {asks: false, view: null};
+    }
+    const result = await send({...fields, dryRun: 'true'}, form);
+    return {asks: true, token: result.effect?.confirm, view: html`<${Notice} live kind="warning"
+      title=${t('users.pruneEffect', {users: result.users.deleted, roles: result.roles.deleted})} />${outcome(result)}`};
+  }
+  return html`<${Change} text=${t('users.importUsers')} confirm=${t('users.importConfirm')} kind="" send=${send} review=${review} outcome=${outcome} done=${done}>
     <${Field} label=${t('users.importFile')} hint=${t('users.importHint')}><input name="file" type="file" required /><//>
     <${Field} label=${t('users.encoding')}><select name="encoding">
       <option value="">UTF-8 / UTF-16</option>${ENCODINGS.map((name) => html`<option>${name}</option>`)}</select><//>

@@ -5,6 +5,8 @@ import {ask, useAnswer, withQuery} from '../common/api.js';
 import {naturally, t} from '../i18n/text.js';
 import {Answered, Badge, Card, Field, Notice, Said, Table, Title} from '../common/parts.js';
 import {Change, linesOf} from '../common/change.js';
+import {useCursor} from '../common/controls.js';
+import {effectOf} from '../common/effect.js';
 import {SetPassword} from './password.js';
 import {ImportUsers} from './user-import.js';
 import {ExportCsv} from '../common/csv.js';
@@ -29,14 +31,15 @@ function RulesField({rules = []}) {
 /** Adds a user, or edits the rules and roles of `user`. */
 function EditUser({user, roles, done}) {
   const [noPassword, setNoPassword] = useState(false);
+  const profile = (fields, form) => ({rules: linesOf(fields.rules), roles: form.getAll('role'), attributes: attributesOf(fields.attributes, user)});
+  const review = (fields, form) => effectOf({user: {name: user?.name ?? fields.name, ...profile(fields, form)}});
   function send(fields, form) {
-    const body = {password: fields.password, noPassword: noPassword || undefined, rules: linesOf(fields.rules), roles: form.getAll('role'),
-      attributes: attributesOf(fields.attributes, user)};
-    return ask(pathOf(user?.name ?? fields.name), {method: 'PUT', body, version: user?.version});
+    const body = {password: fields.password, noPassword: noPassword || undefined, ...profile(fields, form)};
+    return ask(pathOf(user?.name ?? fields.name), {method: 'PUT', body, version: user?.version, createsOnly: !user});
   }
-  return html`<${Change} text=${user ? t('acl.edit') : t('common.addUser')} kind=${user ? 'small' : 'main'} send=${send} done=${done}>
-    ${user ? html`<p><b><${Said} text=${user.name} /></b></p><p>${t('users.clientsReconnect')}</p>` : html`
-      <${Field} label=${t('common.user')} hint=${t('users.replacesUser')}><input name="name" required autocomplete="off" spellcheck=${false} /><//>
+  return html`<${Change} text=${user ? t('acl.edit') : t('common.addUser')} kind=${user ? 'small' : 'main'} send=${send} review=${review} done=${done}>
+    ${user ? html`<p><b><${Said} text=${user.name} /></b></p><p>${t('users.appliesInPlace')}</p>` : html`
+      <${Field} label=${t('common.user')}><input name="name" required autocomplete="off" spellcheck=${false} /><//>
       <${Field} label=${t('password.newPassword')}><input name="password" type="password" required disabled=${noPassword} autocomplete="new-password" /><//>
       <label class="check"><input type="checkbox" checked=${noPassword} onChange=${(event) => setNoPassword(event.target.checked)} />${t('users.withoutPassword')}</label>
       ${!noPassword && html`<${ShadowWarning} />`}`}
@@ -59,9 +62,11 @@ function UserActions({user, roles, done}) {
 }
 
 function EditRole({role, done}) {
-  const send = (fields) => ask(`roles/${encodeURIComponent(role?.name ?? fields.name)}`, {method: 'PUT', body: {rules: linesOf(fields.rules)}, version: role?.version});
-  return html`<${Change} text=${role ? t('acl.edit') : t('users.addRole')} send=${send} done=${done}>
-    ${role ? html`<p><b>${role.name}</b></p><p>${t('users.clientsReconnect')}</p>`
+  const send = (fields) => ask(`roles/${encodeURIComponent(role?.name ?? fields.name)}`,
+    {method: 'PUT', body: {rules: linesOf(fields.rules)}, version: role?.version, createsOnly: !role});
+  const review = (fields) => effectOf({role: {name: role?.name ?? fields.name, rules: linesOf(fields.rules)}});
+  return html`<${Change} text=${role ? t('acl.edit') : t('users.addRole')} send=${send} review=${review} done=${done}>
+    ${role ? html`<p><b>${role.name}</b></p><p>${t('users.appliesInPlace')}</p>`
       : html`<${Field} label=${t('bridges.name')}><input name="name" required spellcheck=${false} /><//>`}
     <${RulesField} rules=${role?.rules} />
   <//>`;
@@ -88,7 +93,8 @@ function Source({user}) {
 
 export function Users({mayChange}) {
   const [contains, setContains] = useState('');
-  const found = useAnswer(withQuery('users', {contains, limit: PER_PAGE}));
+  const [after, pager] = useCursor(contains);
+  const found = useAnswer(withQuery('users', {contains, limit: PER_PAGE, after}));
   const foundRoles = useAnswer('roles');
   const roles = foundRoles.answer?.roles ?? [];
   return html`<${Title} text=${t('common.users')}><${ExportCsv} path="users" list="entries" query=${{contains}} paged />${mayChange && html`<${ImportUsers} done=${found.reload} /><${EditUser} roles=${roles} done=${found.reload} />`}<//>
@@ -106,7 +112,7 @@ export function Users({mayChange}) {
           [t('users.attributes'), (user) => Object.keys(user.attributes ?? {}).length > 0 ? html`<${Attributes} attributes=${user.attributes} />` : '–'],
           ['', (user) => mayChange && foundRoles.answer && html`<${UserActions} user=${user} roles=${roles} done=${found.reload} />`],
         ]} />
-        ${answer.next && html`<p class="faint">${t('users.showing', {n: answer.entries.length, all: answer.total})}</p>`}`}<//><//>
+        ${(answer.next || after) && html`<p class="faint">${t('users.showing', {n: answer.entries.length, all: answer.total})}</p>`}${pager(answer.next)}`}<//><//>
     <${Roles} found=${foundRoles} users=${found.answer?.entries ?? []} mayChange=${mayChange} />
     <${AuthenticationChains} />`;
 }

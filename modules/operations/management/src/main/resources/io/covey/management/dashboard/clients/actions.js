@@ -1,9 +1,9 @@
-// Actions on one client or on all that a filter finds. Those on many say first whom they reach.
+// Actions on one client, on selected ones, or on all that a filter finds. Each says first what it reaches.
 import {html} from '../common/page.js';
-import {useEffect, useState} from '../lib/hooks.js';
-import {ask, withQuery} from '../common/api.js';
+import {useState} from '../lib/hooks.js';
 import {t} from '../i18n/text.js';
-import {Dialog, Failure, Field, Missing, Notice, Said, useWork} from '../common/parts.js';
+import {Dialog, Field, Said} from '../common/parts.js';
+import {RemovalDialog, target} from '../common/removal.js';
 
 const ACTIONS = {
   disconnect: [t('actions.disconnect'), t('actions.closesConnectionKeeps')],
@@ -12,98 +12,65 @@ const ACTIONS = {
   move: [t('actions.moveQueue'), t('actions.movesQueuedMessages')],
   subscribe: [t('common.subscribe'), t('actions.subscribesClientBehalf')],
   unsubscribe: [t('common.unsubscribe'), t('actions.unsubscribesClientBehalf')],
+  bind: [t('actions.bind'), t('actions.bindEffect')],
+  unbind: [t('actions.unbind'), t('actions.unbindEffect')],
 };
 
-const FAILED_MAX = 100;
+/** The field that an action requires: its name, label and example. */
+const ARGUMENTS = {
+  move: ['to', t('actions.targetClientId')],
+  bind: ['to', t('actions.newOwner')],
+  subscribe: ['filter', t('common.topicFilter'), 'home/#'],
+  unsubscribe: ['filter', t('common.topicFilter'), 'home/#'],
+};
+
 const DANGEROUS = ['end', 'purge'];
 
 export function actionName(action) {
   return ACTIONS[action][0];
 }
 
-export function Result({result}) {
-  return html`<${Notice} live kind=${result.failed.length > 0 ? 'warning' : 'good'} title=${t('actions.doneClients', {n: result.done})}>
-      ${result.failed.map((one) => html`<div><${Said} text=${one.clientId} />: ${one.error}</div>`)}<//>
-    <${Missing} missing=${result.missing} />`;
-}
-
-/** What an action has to know, such as a topic filter. `given` has what is settled already. */
-function Details({action, given, body, set}) {
-  const text = (name, label, hint) => given[name] ? html`<p><b><${Said} text=${given[name]} /></b></p>`
-    : html`<${Field} label=${label}><input required value=${body[name] ?? ''} placeholder=${hint} spellcheck=${false} onInput=${(event) => set({[name]: event.target.value})} /><//>`;
-  return html`
-    ${action === 'move' && text('to', t('actions.targetClientId'), '')}
-    ${['subscribe', 'unsubscribe'].includes(action) && text('filter', t('common.topicFilter'), 'home/#')}
-    ${action === 'subscribe' && html`<${Field} label="QoS"><select value=${body.qos ?? 1} onChange=${(event) => set({qos: Number(event.target.value)})}>${[0, 1, 2].map((qos) => html`<option value=${qos}>${qos}</option>`)}</select><//>`}`;
-}
-
-function add(all, result) {
-  all.done += result.done;
-  all.failed.push(...result.failed.slice(0, FAILED_MAX - all.failed.length));
-  all.missing.nodes = [...new Set([...all.missing.nodes, ...result.missing.nodes])];
-  all.missing.partitions = Math.max(all.missing.partitions, result.missing.partitions);
+/** Asks for the arguments of an action. They are part of what its dry run covers. */
+function Arguments({action, submitText, set, close}) {
+  const [title, meaning] = ACTIONS[action];
+  const [name, label, example] = ARGUMENTS[action];
+  function submit(event) {
+    event.preventDefault();
+    const fields = Object.fromEntries(new FormData(event.target));
+    set(action === 'subscribe' ? {...fields, qos: Number(fields.qos), noLocal: 'noLocal' in fields, retainAsPublished: 'retainAsPublished' in fields} : fields);
+  }
+  return html`<${Dialog} title=${title} close=${close}><form class="stack" onSubmit=${submit}>
+    <p>${meaning}</p>
+    <${Field} label=${label}><input name=${name} required placeholder=${example} spellcheck=${false} /><//>
+    ${action === 'subscribe' && html`
+      <${Field} label="QoS"><select name="qos">${[0, 1, 2].map((qos) => html`<option value=${qos} defaultSelected=${qos === 1}>${qos}</option>`)}</select><//>
+      <label class="check"><input type="checkbox" name="noLocal" />${t('client.noLocal')}</label>
+      <label class="check"><input type="checkbox" name="retainAsPublished" />${t('client.retainAsPublished')}</label>`}
+    <div class="actions"><button class="main">${submitText}</button><button type="button" onClick=${close}>${t('common.cancel')}</button></div>
+  </form><//>`;
 }
 
 /**
  * @param client the client id, or undefined for all that `selection` finds
  * @param clients several client ids, instead of `client`
+ * @param given the arguments of the action, if they are known
  */
-export function Confirm({action, client, clients, selection = {}, given = {}, close, done}) {
-  const [details, setDetails] = useState(given);
+export function Confirm({action, client, clients, selection = {}, given, close, done}) {
+  const [entered, setEntered] = useState(null);
   const named = clients ?? (client === undefined ? undefined : [client]);
-  const path = 'clients/actions';
-  const everybody = Object.keys(selection).length === 0 ? {clientId: '*'} : selection;
-  const reach = useWork(() => ask(withQuery(path, {...everybody, dryRun: 'true'}), {method: 'POST', body: {action: 'disconnect'}}));
-  const work = useWork(async () => {
-    const all = {done: 0, failed: [], missing: {nodes: [], partitions: 0}};
-    const request = {method: 'POST', body: {action, ...details}};
-    for (const clientId of named ?? []) {
-      try {
-        add(all, await ask(`clients/${encodeURIComponent(clientId)}/actions`, request));
-      } catch (failure) {
-        if (named.length === 1) {
-          throw failure;
-        }
-        all.failed.push({clientId, error: failure.message});
-      }
-    }
-    for (let next = named ? null : ''; next !== null;) { // one request reaches a bounded number
-      const result = await ask(withQuery(path, {...everybody, after: next}), request);
-      add(all, result);
-      next = result.next ?? null;
-    }
-    done?.();
-    return all;
-  });
-  useEffect(() => {
-    if (!named) {
-      reach.run();
-    }
-  }, []);
   const [title, meaning] = ACTIONS[action];
-  return html`<${Dialog} title=${title} close=${close}>
-    ${work.result ? html`<${Result} result=${work.result} /><button class="main" onClick=${close}>${t('common.close')}</button>` : html`
-      <form class="stack" onSubmit=${(event) => {
-        event.preventDefault();
-        work.run();
-      }}>
-        <p>${meaning}</p>
-        ${named && (named.length === 1 ? html`<p><b><${Said} text=${named[0]} /></b></p>`
-          : html`<pre>${named.map((id) => html`<div><${Said} text=${id} max=${60} /></div>`)}</pre>`)}
-        <${Details} action=${action} given=${given} body=${details} set=${(change) => setDetails({...details, ...change})} />
-        ${!named && !reach.result && !reach.failure && html`<p class="waiting">${t('actions.countingMatchingClients')}</p>`}
-        ${reach.failure && html`<${Failure} failure=${reach.failure} again=${reach.run} />`}
-        ${reach.result && html`<div><b>${reach.result.more && t('common.moreThanMatch', {n: reach.result.selected})} ${t('actions.affectsClients', {n: reach.result.selected})}</b>
-          <pre>${reach.result.clients.slice(0, 20).map((id) => html`<div><${Said} text=${id} max=${60} /></div>`)}${reach.result.selected > 20 && html`<div>${t('common.more', {n: reach.result.selected - 20})}</div>`}</pre></div>
-          <${Missing} missing=${reach.result.missing} />`}
-        ${work.failure && html`<${Failure} failure=${work.failure} />`}
-        <div class="actions">
-          <button class=${`main ${DANGEROUS.includes(action) ? 'danger' : ''}`} disabled=${work.busy || !named && !reach.result}>
-            ${reach.result ? t('actions.confirm', {action: title, n: reach.result.selected}) : title}</button>
-          <button type="button" onClick=${close}>${t('common.cancel')}</button>
-        </div>
-      </form>`}
-  <//>`;
+  // For one client, only a move has numbers that the form of its arguments does not show.
+  const isFormEnough = named?.length === 1 && action !== 'move';
+  const values = given ?? entered;
+  if (action in ARGUMENTS && !values) {
+    return html`<${Arguments} action=${action} submitText=${isFormEnough ? title : t('removal.preview')} set=${setEntered} close=${close} />`;
+  }
+  const body = {action, ...values};
+  const targets = named?.map((id) => ({name: id, ...target('POST', `clients/${encodeURIComponent(id)}/actions`, {}, body)}))
+    ?? [target('POST', 'clients/actions', Object.keys(selection).length === 0 ? {clientId: '*'} : selection, body)];
+  return html`<${RemovalDialog} title=${title} targets=${targets} keeps harmless=${!DANGEROUS.includes(action)} immediate=${entered && isFormEnough}
+      newMessages=${['end', 'move'].includes(action) && 'withNewMessages'} examples=${(response) => response.clients} close=${close} done=${done}>
+    <p>${meaning}</p>${values && html`<p>${ARGUMENTS[action][1]}: <b><${Said} text=${values[ARGUMENTS[action][0]]} /></b></p>`}<//>`;
 }
 
 /**

@@ -3,8 +3,8 @@ import {html, useState} from '../common/page.js';
 import {t} from '../i18n/text.js';
 import {Said} from '../common/parts.js';
 import {Confirm, actionName} from './actions.js';
-import {BanTerms} from '../access/bans.js';
-import {Change, write} from '../common/change.js';
+import {BanTerms, addBan} from '../access/bans.js';
+import {Change} from '../common/change.js';
 
 /** @param {{clientIds: string[], done: () => void}} properties */
 function BanClients({clientIds, done}) {
@@ -13,11 +13,11 @@ function BanClients({clientIds, done}) {
    *
    * @param {Record<string, string>} fields
    */
-  async function send({seconds, reason}) {
+  async function send(fields) {
     const results = [];
     for (const value of clientIds) {
       try {
-        results.push(await write('POST', 'bans', {type: 'client', value, reason, seconds: Number(seconds)}));
+        results.push(await addBan({...fields, type: 'client', value}));
       } catch (failure) {
         throw new Error(String(t('clients.banStopped', {n: results.length, error: /** @type {Error} */ (failure).message})), {cause: failure});
       }
@@ -25,7 +25,7 @@ function BanClients({clientIds, done}) {
     return results.find((result) => result.failed.length + result.missing.nodes.length > 0) ?? results[0];
   }
   return html`<${Change} text=${t('bans.ban')} confirm=${t('bans.ban')} kind="small danger" send=${send} done=${done}>
-    <p>${t('bans.effect')}</p><pre>${clientIds.map((id) => html`<div><${Said} text=${id} max=${60} /></div>`)}</pre><${BanTerms} /><//>`;
+    <p>${t('bans.effect')}</p><pre>${clientIds.map((id) => html`<div><${Said} text=${id} max=${60} /></div>`)}</pre><${BanTerms} values=${clientIds} /><//>`;
 }
 
 /** @param {{clientIds: string[], clear: () => void, changed: () => void}} properties */

@@ -1,10 +1,11 @@
 // One client: why it gets nothing, its connection, subscriptions, queue, and what became of its connections.
 import {html} from '../common/page.js';
 import {useState} from '../lib/hooks.js';
-import {useAnswer} from '../common/api.js';
-import {bytes, duration, number, t, localized} from '../i18n/text.js';
+import {useAnswer, withQuery} from '../common/api.js';
+import {bytes, duration, exactDuration, number, t, localized} from '../i18n/text.js';
 import {Answered, Card, Failure, Notice, Said, Table, Time, Title, address} from '../common/parts.js';
 import {Actions, Confirm} from './actions.js';
+import {useCursor} from '../common/controls.js';
 import {Command} from './command.js';
 import {Explain} from './explain.js';
 import {Payload} from '../messages/payload.js';
@@ -31,6 +32,7 @@ function Connection({client}) {
       [client.state === 'away' ? t('client.offlineSince') : t('client.connectedSince'), html`<${Time} at=${client.disconnectedAt ?? client.connectedAt} />`],
       [t('frame.messages'), counters?.connected ? t('client.messageCounts', {published: counters.received, received: counters.sent}) : null],
       [t('common.user'), client.user && html`<${Said} text=${client.user} />`],
+      [t('client.owner'), client.boundTo ? html`<${Said} text=${client.boundTo} />` : html`<span class="faint">${t('client.noOwner')}</span>`],
       [t('client.claimedUser'), client.claimedUser && client.claimedUser !== client.user ? html`<${Said} text=${client.claimedUser} />` : null],
       [t('client.authMethod'), client.authMethod ?? (client.user ? t('client.notVerified') : null)],
       [t('users.attributes'), client.attributes && html`<${Attributes} attributes=${client.attributes} />`],
@@ -39,12 +41,14 @@ function Connection({client}) {
       [t('common.mqttVersion'), client.protocol],
       [t('common.node'), client.node],
       [t('client.keepAlive'), connection.keepAliveSeconds === 0 ? t('client.keepAliveOff') : connection.keepAliveSeconds && t('client.seconds', {n: connection.keepAliveSeconds})],
-      [t('client.sessionExpiry'), client.expirySeconds === null ? t('client.neverExpires') : client.expirySeconds === 0 ? t('client.expiresOnDisconnect') : duration(client.expirySeconds)],
+      [t('client.sessionExpiry'), client.expirySeconds === null ? t('client.neverExpires') : client.expirySeconds === 0 ? t('client.expiresOnDisconnect') : exactDuration(client.expirySeconds)],
     ]} /><//>`;
 }
 
 function Queue({client}) {
-  const queue = useAnswer(client.queueMessages > 0 ? `clients/${encodeURIComponent(client.clientId)}/queue?limit=20&payloadBytes=200` : null, ALIVE_SECONDS);
+  const [after, pager] = useCursor(client.clientId);
+  const path = withQuery(`clients/${encodeURIComponent(client.clientId)}/queue`, {limit: 20, payloadBytes: 200, after});
+  const queue = useAnswer(client.queueMessages > 0 ? path : null, ALIVE_SECONDS);
   const drops = Object.entries(client.drops).filter(([, count]) => count > 0);
   return html`<${Card} title=${t('common.queue')}>
     <p>${client.queue.messages === 0 ? t('client.queueEmpty') : t('client.messagesFlight', {n: client.queue.messages, size: bytes(client.queue.bytes), sent: client.queue.inFlight})}
@@ -57,8 +61,9 @@ function Queue({client}) {
       ['QoS', (message) => message.qos],
       [t('common.published'), (message) => html`<${Time} at=${message.publishedAt} />`],
       [t('common.state'), (message) => message.state === 'sent' ? t('client.inFlight') : t('client.queued')],
-    ]} empty=${t('client.queueEmpty')} />`}
-    ${queue.failure && html`<${Failure} failure=${queue.failure} />`}
+    ]} empty=${t('client.noMoreMessages')} />
+      ${pager(queue.answer.next)}${queue.answer.unlisted > 0 && html`<p class="faint">${t('client.unlisted', {n: queue.answer.unlisted})}</p>`}`}
+    ${queue.failure && html`<${Failure} failure=${queue.failure} again=${queue.reload} />`}
   <//>`;
 }
 
@@ -97,7 +102,8 @@ function Unknown({id, failure}) {
 
 /** Actions by the client's state. Without a session there are none, but what has become of the last one is still shown. */
 function possible(client) {
-  return client ? [...client.state === 'connected' ? ['disconnect'] : [], ...client.queueMessages > 0 ? ['move', 'purge'] : [], 'end'] : [];
+  return client ? [...client.state === 'connected' ? ['disconnect'] : [], ...client.queueMessages > 0 ? ['move', 'purge'] : [],
+    'bind', ...client.boundTo ? ['unbind'] : [], 'end'] : [];
 }
 
 export function Client({parameters, mayChange}) {

@@ -6,7 +6,7 @@ import {bytes, naturally, number, t} from '../i18n/text.js';
 import {Answered, Badge, Card, ClientLink, Field, Said, Table, Time, Title, address} from '../common/parts.js';
 import {Actions} from './actions.js';
 import {Selection} from './client-selection.js';
-import {Choice, useLimit} from '../common/controls.js';
+import {Choice, Duration, useLimit} from '../common/controls.js';
 import {Search} from '../common/search.js';
 import {ExportCsv} from '../common/csv.js';
 
@@ -20,7 +20,7 @@ const MANY_SECONDS = 15;
 /** A leading minus sorts in descending order. */
 const ORDERS = [['id', t('common.clientId')], ['-id', t('clients.byIdDescending')], ['-queue', t('clients.byQueue')],
   ['-dropped', t('clients.byDropped')], ['offline', t('clients.byOffline')]];
-const FILTERS = ['clientId', 'user', 'address', 'listener', 'protocol', 'state', 'queued', 'dropped', 'tenant'];
+const FILTERS = ['clientId', 'user', 'address', 'listener', 'protocol', 'state', 'queued', 'dropped', 'tenant', 'offlineSeconds'];
 
 export function State({state, id = ''}) {
   // The session of a bridge is open even while the bridge cannot reach its remote broker.
@@ -40,7 +40,8 @@ function Filters({chosen, order, set, hasTenants}) {
   return html`<form class="filters" role="search" onSubmit=${(event) => event.preventDefault()}>
     ${search('clientId', t('common.clientId'), t('clients.substringOrPattern'))}
     ${(hasTenants || chosen.tenant) && search('tenant', t('tenants.tenant'), '')}
-    ${choice('state', t('common.state'), [['', t('clients.all')], ['connected', t('common.connected')], ['away', t('clients.offline')]])}
+    ${choice('state', t('common.state'), [['', t('clients.all')], ['connected', t('common.connected')], [chosen.state === 'away' ? 'away' : 'offline', t('clients.offline')]])}
+    <${Duration} label=${t('clients.offlineFor')} initial=${Number(chosen.offlineSeconds) || 0} set=${(offlineSeconds) => set({offlineSeconds})} />
     <${Choice} label=${t('retained.order')} value=${order} options=${ORDERS} set=${(value) => set({order: value})} />
     <label class="check"><input type="checkbox" checked=${chosen.queued === 'true'} onChange=${(event) => set({queued: event.target.checked ? 'true' : ''})} />${t('clients.queuedMessages')}</label>
     <label class="check"><input type="checkbox" checked=${chosen.dropped === 'true'} onChange=${(event) => set({dropped: event.target.checked ? 'true' : ''})} />${t('clients.droppedMessages')}</label>

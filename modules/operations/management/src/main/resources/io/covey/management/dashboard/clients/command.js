@@ -41,7 +41,7 @@ function CommandForm({client}) {
     const body = {...message, properties, timeoutSeconds: Number(seconds), clientId: client.clientId};
     return ask('publish/wait', /** @type {any} */ ({method: 'POST', body, timeoutMillis: HEADERS_MILLIS}));
   });
-  return html`<form class="stack" onSubmit=${(/** @type {Event} */ event) => {
+  return html`<form class="stack" onInput=${() => work.busy || work.clear()} onSubmit=${(/** @type {Event} */ event) => {
     event.preventDefault();
     work.run();
   }}>

@@ -37,7 +37,7 @@ export function Explain({client, mayChange}) {
   const work = useWork(() => (payload ? ask('explain', {method: 'POST', body: {client, topic, payload}}) : ask(withQuery('explain', {client, topic}))));
   const found = work.result;
   return html`<section class="card explain">
-    <form class="row" onSubmit=${(event) => {
+    <form class="row" onInput=${work.clear} onSubmit=${(event) => {
       event.preventDefault();
       work.run();
     }}>

@@ -5,6 +5,7 @@ import {bytes, number, t} from '../i18n/text.js';
 import {Answered, Badge, Card, Field, Notice, Prose, Table, Title, address} from '../common/parts.js';
 import {FilterForm, useLimit} from '../common/controls.js';
 import {Change, write} from '../common/change.js';
+import {Removal, target} from '../common/removal.js';
 import {Search} from '../common/search.js';
 import {Trace} from './trace.js';
 
@@ -40,23 +41,36 @@ function QuotaUsage({usage: {quota, used, limit, reached}}) {
     ${reached && html`<${Badge} kind="bad">${t('tenants.atQuota')}<//>`}`;
 }
 
+/** @param {{name: string, done: () => void}} properties */
+function DeleteData({name, done}) {
+  const [purge, setPurge] = useState(false);
+  const request = target('DELETE', `tenants/${name}`, {purge});
+  /** @type {import('../common/removal.js').Send} repeats the confirmed request for as long as it makes progress */
+  async function send(parameters) {
+    const response = await request.send(parameters);
+    const continues = Boolean(parameters.confirm) && !response.complete && response.deleted > 0;
+    return {...response, isDryRun: parameters.dryRun, ...continues && {effect: {...response.effect, next: parameters.confirm}}};
+  }
+  /** @param {{queues: string[], complete: boolean, isDryRun?: boolean}} response */
+  const obstacle = ({queues, complete, isDryRun}) => queues.length > 0 ? t('tenants.stillQueued', {queues: queues.join(', ')})
+    : !complete && !isDryRun && t('tenants.notComplete');
+  /** @param {{users: string[], tokens: string[], groups: string[], complete: boolean}} response */
+  function remark({users, tokens, groups, complete}) {
+    const names = [...users.slice(0, PER_PAGE), ...tokens, ...groups].join(', ');
+    return complete && names && html`<${Notice} kind="warning">${t('tenants.remaining', {names})}<//>`;
+  }
+  return html`<${Removal} text=${t('tenants.delete')} title=${t('tenants.delete')} targets=${[{send}]} variant=${String(purge)} newMessages="withNewMessages"
+      obstacle=${obstacle} remark=${remark} done=${done}><p>${t('tenants.deleteEffect', {name})}</p>
+    <label class="check"><input type="checkbox" checked=${purge} onChange=${() => setPurge(!purge)} />${t('tenants.purge')}</label><//>`;
+}
+
 /** @param {{tenant: Tenant, done: () => void}} properties */
 function TenantActions({tenant: {name, suspended}, done}) {
   const path = `tenants/${name}`;
-  async function deleteData() {
-    const result = await write('DELETE', path, {});
-    if (!result.complete) {
-      throw new Error(String(result.queues.length > 0 ? t('tenants.stillQueued', {queues: result.queues.join(', ')})
-        : t('tenants.notComplete', {n: result.deleted})));
-    }
-    const names = [...result.users.slice(0, PER_PAGE), ...result.tokens, ...result.groups].join(', ');
-    return {failed: [], missing: result.missing, warnings: names ? [String(t('tenants.remaining', {names}))] : []};
-  }
   const [action, label, effect] = suspended ? ['resume', t('tenants.resume'), t('tenants.resumeEffect', {name})]
     : ['suspend', t('tenants.suspend'), t('tenants.suspendEffect', {name})];
   return html`<${Change} text=${label} confirm=${label} send=${() => write('POST', `${path}/${action}`, {})} done=${done}><p>${effect}</p><//>
-    ${suspended && html`<${Change} text=${t('tenants.delete')} confirm=${t('tenants.delete')} kind="small danger" send=${deleteData} done=${done}>
-      <p>${t('tenants.deleteEffect', {name})}</p><//>`}`;
+    ${suspended && html`<${DeleteData} name=${name} done=${done} />`}`;
 }
 
 /** @param {{tenant: Tenant, trace: (name: string) => void}} properties */

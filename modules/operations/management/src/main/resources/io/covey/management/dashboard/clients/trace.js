@@ -11,9 +11,9 @@ const SHOWN_MAX = 200;
 const REFRESH_MILLIS = 500;
 
 /** Events of a server-sent stream, newest first; the page is drawn at most twice a second, however many come. */
-export function useStream(path, ended) {
+export function useStream(path) {
   const [events, setEvents] = useState([]);
-  const [state, setState] = useState({open: false, lost: 0, failed: false});
+  const [state, setState] = useState({open: false, lost: 0, failed: false, ended: false});
   const waiting = useRef([]);
   useEffect(() => {
     if (!path) { // stopped: the events stay until the next start
@@ -21,7 +21,7 @@ export function useStream(path, ended) {
       return undefined;
     }
     setEvents([]);
-    setState({open: false, lost: 0, failed: false});
+    setState({open: false, lost: 0, failed: false, ended: false});
     const source = new EventSource(sessionUrl(path));
     function show() {
       if (waiting.current.length > 0) {
@@ -41,8 +41,7 @@ export function useStream(path, ended) {
     // Without this, the browser would ask again for ever.
     source.onerror = () => {
       source.close();
-      setState((before) => ({...before, open: false, failed: !before.open}));
-      ended?.();
+      setState((before) => ({...before, open: false, failed: !before.open, ended: before.open}));
     };
     return () => {
       source.close();
@@ -73,7 +72,8 @@ export function Trace({client, topic, tenant, running}) {
   }
   return html`
     ${stream.failed && html`<${Notice} kind="bad" title=${t('trace.traceCouldNot')} live />`}
-    ${running && !stream.failed && html`<p class="faint" role="status">${stream.open ? t('trace.tracingUpFive') : t('trace.traceNotConnected')}
+    ${running && stream.ended && html`<${Notice} kind="warning" title=${t('trace.ended')} live />`}
+    ${running && !stream.failed && !stream.ended && html`<p class="faint" role="status">${stream.open ? t('trace.tracingUpFive') : t('trace.traceNotConnected')}
       ${' '}<a href=${sessionUrl(withQuery('trace', {client, topic, tenant, seconds: 60, format: 'lines'}))} download="trace.jsonl">${t('trace.downloadOneMinute')}</a></p>`}
     ${stream.lost > 0 && html`<${Notice} kind="warning" title=${t('trace.stepsSkippedBecause', {n: stream.lost})} />`}
     <${Table} label=${t('trace.steps')} rows=${stream.events} keyOf=${(event) => event.key} empty=${t('trace.noEventsYet')} columns=${[

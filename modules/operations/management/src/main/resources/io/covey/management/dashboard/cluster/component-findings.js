@@ -1,10 +1,10 @@
 // The texts of the findings that the overview shows once for each component or node.
 import {html} from '../common/page.js';
-import {t} from '../i18n/text.js';
+import {language, localized, t} from '../i18n/text.js';
 import {Said, address} from '../common/parts.js';
 
 /**
- * @typedef {{severity: string, subject: string, count: number, message: string, detail: string, error: string,
+ * @typedef {{kind: string, severity: string, subject: string, count: number, message: string, detail: string, error: string,
  *     remedy: string}} HealthFinding
  * @typedef {{title: unknown, text?: unknown, link?: unknown, href?: string}} Texts
  */
@@ -36,14 +36,14 @@ function ofBridge({detail}, title) {
 }
 
 /**
- * Adds the server's own description, which is in English.
+ * Adds the server's own detail, which is in English, and the remedy. In English, that is the server's, which can be more exact.
  * @param {HealthFinding} finding
  * @param {unknown} title
  * @returns {Texts}
  */
-function described({message, detail, remedy}, title) {
+function described({kind, message, detail, remedy}, title) {
   const cause = detail || message.replace(/^[^:]*: /, ''); // the title says what precedes the colon
-  return {title, text: `(${cause}). ${remedy}`};
+  return {title, text: `(${cause}). ${language === 'en' ? remedy : localized('remedy', `health_${kind}`, remedy)}`};
 }
 
 /** @type {Record<string, (finding: HealthFinding) => Texts>} */
@@ -57,6 +57,7 @@ export const COMPONENT_TEXTS = {
   thread_died: (it) => described(it, t('findings.threadDied', values(it))),
   log_blocked: (it) => described(it, t('findings.logBlocked', values(it))),
   would_not_restart: (it) => described(it, t('findings.wouldNotRestart', values(it))),
+  node_rejoining: (it) => described(it, t('findings.nodeRejoining', values(it))),
   partitions_lost: (it) => described(it, t('findings.partitionsLost', values(it))),
   backup_overdue: (it) => described(it, t('findings.backupOverdue', values(it))),
   zone_holds_data: (it) => ({title: t('findings.zoneHoldsAllReplicas', values(it)), text: t('findings.zoneDataAdvice')}),
@@ -65,7 +66,7 @@ export const COMPONENT_TEXTS = {
   bridge_degraded: (it) => ofBridge(it, t('findings.bridgeDegraded', values(it))),
   bridge_drops: (it) => ({...ofBridge(it, t('findings.bridgeDroppedMessages', values(it))), text: t('findings.logNamesMessages')}),
   bridge_dead_letters: (it) => ({title: t('findings.bridgeMessagesDead', values(it)), link: t('common.deadLetters'),
-    href: address('client', {id: `$bridge/${it.subject}/dead-letters`})}),
+    href: address('bridges', {id: it.subject})}),
   sink_full: (it) => ({...linked(it, 'sinks', t('findings.sinkFull', values(it))), text: t('findings.sinkRejects')}),
   sink_failing: (it) => linked(it, 'sinks', t('findings.sinkCannotDeliver', values(it))),
   sink_partly_configured: (it) => ({...linked(it, 'sinks', t('findings.sinkPartlyConfigured', values(it))),

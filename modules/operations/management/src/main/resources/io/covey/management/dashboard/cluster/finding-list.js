@@ -54,8 +54,8 @@ function Row({finding, dismiss}) {
   </li>`;
 }
 
-/** @param {{findings: Finding[], isComplete: boolean, children: unknown}} properties `children` is shown if there are none */
-export function FindingList({findings, isComplete, children}) {
+/** @param {{findings: Finding[], isComplete: boolean}} properties */
+export function FindingList({findings, isComplete}) {
   const [, render] = useState({});
   const [isExpanded, expand] = useState(false);
   const dismissed = activeDismissals(findings, isComplete);
@@ -65,7 +65,7 @@ export function FindingList({findings, isComplete, children}) {
     render(next);
   }
   if (findings.length === 0) {
-    return children;
+    return null;
   }
   const shown = findings.filter((finding) => !(idOf(finding) in dismissed));
   const hidden = findings.length - shown.length;

@@ -1,5 +1,5 @@
 // Translates the findings of the server's health verdict, and lists the refused clients after them.
-import {bytes, duration, localized, percent, t} from '../i18n/text.js';
+import {bytes, duration, language, localized, percent, t} from '../i18n/text.js';
 import {ClientLink, Said, address} from '../common/parts.js';
 import {html} from '../common/page.js';
 import {why} from '../clients/reasons.js';
@@ -39,6 +39,11 @@ function nearDiskLimit(subject, affected) {
     link: t('findings.clientsQueuedMessages'), href: address('clients', {queued: 'true'})};
 }
 
+/** Translates the condition of a reason such as "lease: not held". Only the server's English text has the details. */
+function notReadyReason(reason) {
+  return language === 'en' ? reason : localized('value', `unmet_${reason.split(':')[0]}`, reason);
+}
+
 /** Returns what the reserve of the heap means for a failover. */
 function outlook({severity}, advice) {
   return `${severity === 'critical' ? t('findings.reserveTooSmall') : t('findings.reserveSuffices')} ${advice}`;
@@ -56,7 +61,8 @@ function ofFullMemory(subject, nodes, {cause}) {
 function ofDrops(n, reason) {
   const remedy = localized('dropRemedy', reason, '');
   return {title: t('findings.dropped', {n, cause: localized('dropCause', reason, reason.replaceAll('_', ' '))}),
-    text: remedy && t('findings.sentence', {text: remedy}),
+    text: html`${remedy && t('findings.sentence', {text: remedy})}
+      ${reason === 'queue_full' && html` <a href=${address('groups')}>${t('subscriptions.groups')}</a> ·`}`,
     ...['queue_full', 'absent_session'].includes(reason)
       && {link: t('findings.clientsDroppedMessages'), href: address('clients', {dropped: 'true'})}};
 }
@@ -68,7 +74,7 @@ function ofDrops(n, reason) {
 const NODE_TEXTS = {
   node_down: (subject) => ({title: t('findings.nodeDown', subject), text: t('findings.stillCountsToward')}),
   node_not_ready: (subject, nodes) => ({title: t('findings.nodeNotReady', subject),
-    text: [...new Set(nodes.flatMap((node) => node.reasons))].join('; ')}),
+    text: [...new Set(nodes.flatMap((node) => node.reasons).map(notReadyReason))].join('; ')}),
   node_draining: (subject) => ({title: t('findings.nodeDraining', subject), text: t('findings.stopOnceClients')}),
   under_replicated: (subject) => ({title: t('findings.nodeUnderReplicated', subject), text: t('findings.doNotStop')}),
   copying: (subject) => ({title: t('findings.nodeCopying', subject), text: t('findings.doNotStop')}),

@@ -28,6 +28,7 @@ export const STATES = {
   notReady: ['bad', t('overview.notReady')],
   draining: ['warning', t('overview.draining')],
   gone: ['bad', t('overview.down')],
+  unknown: ['', t('overview.unknown')],
 };
 
 function sum(nodes, name) {
@@ -38,13 +39,14 @@ function Figure({name, value, href}) {
   return html`<div class="figure"><b>${value}</b><span>${href ? html`<a href=${href}>${name}</a>` : name}</span></div>`;
 }
 
-function Findings({nodes}) {
+/** Refused clients are listed with the findings, but are no part of the verdict. Only a current response has a verdict. */
+function Findings({nodes, isStale}) {
   const refusals = useAnswer(`refusals?limit=${REFUSALS_MAX}`, REFUSALS_SECONDS);
-  const found = findings(nodes, refusals.answer?.refusals ?? []);
-  const isComplete = Boolean(refusals.answer && nodes.health); // a node before release 0.5 sends no verdict
-  return html`<${FindingList} findings=${found} isComplete=${isComplete}>${isComplete && html`
-    <${Notice} kind="good" title=${t('overview.clusterHealthy')}>
-      ${t('overview.healthyDetail', {n: nodes.nodes.filter((node) => node.state === 'ready').length, all: nodes.nodes.length})}<//>`}<//>`;
+  const hasVerdict = Boolean(nodes.health) && !isStale; // a node before release 0.5 sends none
+  return html`${isStale && html`<${Notice} kind="warning" title=${t('overview.healthUnknown')} />`}
+    ${hasVerdict && nodes.findings.length === 0 && html`<${Notice} kind="good" title=${t('overview.clusterHealthy')}>
+      ${t('overview.healthyDetail', {n: nodes.nodes.filter((node) => node.state === 'ready').length, all: nodes.nodes.length})}<//>`}
+    <${FindingList} findings=${findings(nodes, refusals.answer?.refusals ?? [])} isComplete=${hasVerdict && Boolean(refusals.answer)} />`;
 }
 
 function Charts({history, chosen}) {
@@ -113,15 +115,15 @@ export function Overview({mayChange}) {
     <${Answered} from=${nodes}>${(answer) => html`
       <div class="figures">
         <${Figure} name=${t('overview.connections')} value=${number(sum(answer.nodes, 'connections'))} href=${address('clients', {state: 'connected'})} />
-        <${Figure} name=${t('overview.offlineSessions')} value=${number(sum(answer.nodes, 'offlineSessions'))} href=${address('clients', {state: 'away'})} />
+        <${Figure} name=${t('overview.offlineSessions')} value=${number(sum(answer.nodes, 'offlineSessions'))} href=${address('clients', {state: 'offline'})} />
         <${Figure} name=${t('overview.incomingRate')} value=${number(sum(answer.nodes, 'receivedPerSecond'))} />
         <${Figure} name=${t('overview.outgoingRate')} value=${number(sum(answer.nodes, 'sentPerSecond'))} />
         <${Figure} name=${t('overview.queued')} value=${number(sum(answer.nodes, 'queueMessages'))} href=${address('clients', {queued: 'true'})} />
         <${Figure} name=${t('common.retainedMessages')} value=${number(sum(answer.nodes, 'retainedMessages'))} href=${address('retained')} />
         <${Figure} name=${t('common.subscriptions')} value=${number(sum(answer.nodes, 'subscriptions'))} href=${address('subscriptions')} />
       </div>
-      <${Nodes} nodes=${answer.nodes} mayChange=${mayChange} />
-      <${Findings} nodes=${answer} />
+      <${Nodes} nodes=${nodes.failure ? answer.nodes.map((node) => ({...node, state: 'unknown'})) : answer.nodes} mayChange=${mayChange} />
+      <${Findings} nodes=${answer} isStale=${Boolean(nodes.failure)} />
       <${Plots} />
       <${Plugins} nodes=${answer.nodes} />`}<//>`;
 }

@@ -34,14 +34,15 @@ function withoutDotSegment(path) {
   return name ? `${before}-${after ?? ''}?pathParameter=${name}${query ? `&${query}` : ''}` : path;
 }
 
-export async function ask(path, {method = 'GET', body, signal, version, timeoutMillis = PATIENCE_MILLIS} = {}) {
+export async function ask(path, {method = 'GET', body, signal, version, createsOnly, timeoutMillis = PATIENCE_MILLIS} = {}) {
   const limit = new AbortController();
   const timeout = setTimeout(() => limit.abort(), timeoutMillis);
   let response;
   try {
     response = await withSession(() => fetch(`api/v1/${withoutDotSegment(path)}`, {
       method,
-      headers: {...sessionHeaders(), ...(body && {'content-type': 'application/json'}), ...(version && {'if-match': `"${version}"`})},
+      headers: {...sessionHeaders(), ...(body && {'content-type': 'application/json'}), ...(version && {'if-match': `"${version}"`}),
+        ...(createsOnly && {'if-none-match': '*'})},
       body: body && JSON.stringify(body),
       signal: signal ? AbortSignal.any([signal, limit.signal]) : limit.signal,
     }));
@@ -54,7 +55,9 @@ export async function ask(path, {method = 'GET', body, signal, version, timeoutM
   if (method !== 'GET') {
     clearTimeout(timeout); // a long action sends its headers early, and its result when it is done
   }
-  const text = await response.text();
+  const text = await response.text().catch((failure) => {
+    throw signal?.aborted ? failure : new Refused(0, t('api.nodeNotResponding'));
+  });
   let answer;
   try {
     answer = JSON.parse(text);

@@ -1,8 +1,17 @@
 // A button that opens a form for one change to the cluster, and shows on which nodes the change was applied.
-import {html, useState} from './page.js';
+import {html, useEffect, useState} from './page.js';
 import {ask} from './api.js';
 import {t} from '../i18n/text.js';
 import {Applied, Dialog, Failure, useWork} from './parts.js';
+
+/**
+ * @typedef {object} Review what a change would do
+ * @property {unknown} view
+ * @property {boolean} asks whether the user must confirm it
+ * @property {string} [token] binds the change to this review
+ */
+
+/** @typedef {Promise<Review>} PendingReview */
 
 /**
  * @typedef {object} ChangeProperties
@@ -10,21 +19,43 @@ import {Applied, Dialog, Failure, useWork} from './parts.js';
  * @property {unknown} [title] the title of the dialog, if it differs from the label
  * @property {unknown} [confirm] the label of the submit button
  * @property {string} [kind] the CSS classes of the button; with danger, the submit button is red too
- * @property {(fields: Record<string, string>, form: FormData) => unknown} send makes the request
+ * @property {(fields: Record<string, string>, form: FormData, review?: Review) => unknown} send makes the request
+ * @property {(fields: Record<string, string>, form: FormData) => PendingReview} [review] previews the change
+ * @property {boolean} [reviewFirst] whether the form has no fields, so that the review starts when the dialog opens
  * @property {(result: any) => unknown} [outcome] renders more of the response
  * @property {() => void} [done] runs when the dialog closes after a change
  * @property {unknown} [children] the fields of the form
  */
 
 /** @param {ChangeProperties & {close: () => void}} properties */
-function ChangeDialog({text, title = text, confirm = t('common.save'), kind = '', send, outcome, done, close, children}) {
+export function ChangeDialog({text, title = text, confirm = t('common.save'), kind = '', send, review, reviewFirst, outcome, done, close, children}) {
   const work = useWork(send);
+  const preview = useWork(review);
+  useEffect(() => {
+    if (reviewFirst) {
+      preview.run();
+    }
+    return preview.clear; // a change that still awaits its review is not sent after the dialog has closed
+  }, []);
   /** @param {SubmitEvent} event */
-  function submit(event) {
+  async function submit(event) {
     event.preventDefault();
     const form = new FormData(/** @type {HTMLFormElement} */ (event.target));
-    work.run(Object.fromEntries(form), form);
+    const fields = Object.fromEntries(form);
+    let reviewed = preview.result;
+    if (review && !reviewed) {
+      work.clear();
+      reviewed = await preview.run(fields, form);
+      if (!reviewed || reviewed.asks) {
+        return;
+      }
+    }
+    if (!await work.run(fields, form, reviewed) && !reviewFirst) {
+      preview.clear();
+    }
   }
+  const failure = work.failure ?? preview.failure;
+  const isAsking = preview.result?.asks && !reviewFirst;
   // Reloading earlier could remove the row that owns this dialog.
   function finish() {
     close();
@@ -33,11 +64,14 @@ function ChangeDialog({text, title = text, confirm = t('common.save'), kind = ''
   return html`<${Dialog} title=${title} close=${finish}>
     ${work.result ? html`<${Applied} result=${work.result} title=${t('configuration.appliedAllNodes')} />
       ${outcome?.(work.result)}<button class="main" onClick=${finish}>${t('common.close')}</button>` : html`
-      <form class="stack" onSubmit=${submit}>
+      <form class="stack" onSubmit=${submit} onInput=${preview.clear}>
         ${children}
-        ${work.failure && html`<${Failure} failure=${work.failure} />`}
+        ${preview.busy && html`<p class="waiting" role="status">${t('effect.checking')}</p>`}
+        ${preview.result?.view}
+        ${failure && html`<${Failure} failure=${failure} />`}
         <div class="actions">
-          <button class=${kind.includes('danger') ? 'main danger' : 'main'} disabled=${work.busy}>${confirm}</button>
+          ${(!reviewFirst || preview.result || failure) && html`<button class=${kind.includes('danger') || isAsking ? 'main danger' : 'main'}
+            disabled=${work.busy || preview.busy}>${isAsking ? t('effect.apply') : confirm}</button>`}
           <button type="button" onClick=${work.failure ? finish : close}>${t('common.cancel')}</button>
         </div>
       </form>`}
@@ -56,7 +90,7 @@ export function Change(properties) {
  *
  * @param {string} method
  * @param {string} path
- * @param {object} body
+ * @param {object | undefined} body
  * @param {{version?: string, timeoutMillis?: number}} [more] with a version, the request fails if its subject has changed
  */
 export function write(method, path, body, more = {}) {

@@ -1,12 +1,14 @@
 // Small controls that several pages share.
 import {html, useEffect, useState} from './page.js';
-import {t} from '../i18n/text.js';
+import {t, timeUnit, wholeUnitOf} from '../i18n/text.js';
 import {Field, Said, address} from './parts.js';
 
 const LIMIT_MAX = 1000;
 const LIMIT_FACTOR = 4;
 const TOPIC_LENGTH_MAX = 160;
 const COPIED_MILLIS = 3000;
+const HOUR_SECONDS = 3_600;
+const TIME_UNITS = [1, 60, HOUR_SECONDS, 86_400];
 
 /** @param {{label: unknown, value: string, options: unknown[][], set: (value: string) => void}} properties */
 export function Choice({label, value, options, set}) {
@@ -44,6 +46,48 @@ export function useLimit(initial, query) {
   const more = () => raise({query, limit: Math.min(LIMIT_MAX, limit * LIMIT_FACTOR)});
   return [limit, limit < LIMIT_MAX ? html`<div><button onClick=${more}>${t('clients.showMore')}</button></div>`
     : html`<p class="faint">${t('common.filterForMore', {n: limit})}</p>`];
+}
+
+/**
+ * Holds the position in a list that has a cursor. It starts again when the query changes.
+ *
+ * @param {string} query
+ * @returns {[unknown, (next: unknown) => unknown]} the value of `after`, and a function that renders the buttons for `next`
+ */
+export function useCursor(query) {
+  const [position, move] = useState({query, cursors: []});
+  const cursors = position.query === query ? position.cursors : [];
+  const pager = (/** @type {unknown} */ next) => (cursors.length > 0 || (next ?? null) !== null) && html`<div class="actions">
+    <button disabled=${cursors.length === 0} onClick=${() => move({query, cursors: cursors.slice(0, -1)})}>${t('common.previousPage')}</button>
+    <button disabled=${(next ?? null) === null} onClick=${() => move({query, cursors: [...cursors, next]})}>${t('common.nextPage')}</button></div>`;
+  return [cursors.at(-1), pager];
+}
+
+/**
+ * A length of time as a number and a unit. Its form field `name` has the seconds, or is empty.
+ *
+ * @param {{label: unknown, name?: string, initial?: number, placeholder?: unknown, hint?: unknown, set?: (seconds: string) => void}} properties
+ */
+export function Duration({label, name, initial, placeholder, hint, set}) {
+  const entered = () => initial ? {amount: String(initial / wholeUnitOf(initial)), unit: wholeUnitOf(initial)} : {amount: '', unit: HOUR_SECONDS};
+  const [{amount, unit}, setEntered] = useState(entered);
+  /** @type {(count: string, length: number) => string} */
+  const seconds = (count, length) => Number(count) > 0 ? String(Math.ceil(Number(count) * length)) : '';
+  useEffect(() => { // a link can change the filter that the field shows
+    if (initial !== undefined && initial !== Number(seconds(amount, unit))) {
+      setEntered(entered());
+    }
+  }, [initial]);
+  /** @type {(count: string, length: number) => void} */
+  const change = (count, length) => {
+    setEntered({amount: count, unit: length});
+    set?.(seconds(count, length));
+  };
+  return html`<${Field} label=${label} hint=${hint}><span class="duration">
+    <input type="number" min="1" value=${amount} placeholder=${placeholder} onInput=${(/** @type {any} */ event) => change(event.target.value, unit)} />
+    <select aria-label=${t('common.unit')} value=${unit} onChange=${(/** @type {any} */ event) => change(amount, Number(event.target.value))}>
+      ${TIME_UNITS.map((length) => html`<option value=${length}>${timeUnit(length)}</option>`)}</select></span><//>
+    ${name && html`<input type="hidden" name=${name} value=${seconds(amount, unit)} />`}`;
 }
 
 /** @param {{facts: unknown[][]}} properties pairs of a name and a value; those without a value are left out */

@@ -51,7 +51,9 @@ async function readAll({path, list, query, paged}) {
     rows.push(...page[list]);
     missing ??= page.missing?.nodes.length > 0 || page.missing?.partitions > 0 ? page.missing : undefined;
   } while (paged && page.next && rows.length < ROWS_MAX);
-  return {rows, missing, isCut: Boolean(page.next) || page.total > rows.length};
+  // A full page of a list that has neither a cursor nor a total may not be all of it.
+  const isCut = Boolean(page.next) || (paged ? false : page.total === undefined ? Boolean(query) && rows.length === PAGE : page.total > rows.length);
+  return {rows, missing, isCut};
 }
 
 /** @param {ListRequest} request */
@@ -63,11 +65,12 @@ export function ExportCsv(request) {
     link.download = `covey-${request.path.replaceAll('/', '-')}.csv`;
     link.click();
     setTimeout(() => URL.revokeObjectURL(link.href));
-    return {count: result.rows.length, missing: result.missing, isCut: result.isCut};
+    return {count: result.rows.length, missing: result.missing, isCut: result.isCut, truncated: result.rows.filter((row) => row.truncated).length};
   });
-  const {count, missing, isCut} = work.result ?? {};
+  const {count, missing, isCut, truncated} = work.result ?? {};
   return html`<button disabled=${work.busy} onClick=${() => work.run()}>${t('csv.export')}</button>
-    ${(work.failure || missing || isCut) && html`<${Dialog} title=${t('csv.export')} close=${work.clear}>
+    ${(work.failure || missing || isCut || truncated > 0) && html`<${Dialog} title=${t('csv.export')} close=${work.clear}>
       ${work.failure && html`<${Failure} failure=${work.failure} />`}<${Missing} missing=${missing} />
-      ${isCut && html`<${Notice} kind="warning" title=${t('csv.cut', {n: count})} />`}<//>`}`;
+      ${isCut && html`<${Notice} kind="warning" title=${t('csv.cut', {n: count})} />`}
+      ${truncated > 0 && html`<${Notice} kind="warning" title=${t('csv.truncated', {n: truncated})} />`}<//>`}`;
 }

@@ -51,8 +51,15 @@ export function Badge({kind = '', children}) {
 }
 
 /** Something that the user should know: kind is good, info, warning or bad. */
-export function Notice({kind = 'info', title, children, live = false}) {
-  return html`<div class=${`notice ${kind}`} role=${live ? 'status' : undefined}>
+export function Notice({kind = 'info', title, children, live = false, reveal = false, className = ''}) {
+  const element = useRef(null);
+  useEffect(() => {
+    // In a long form, the response to a click can be out of view.
+    if (reveal || live && element.current.closest('dialog')) {
+      element.current.scrollIntoView({block: 'nearest'});
+    }
+  }, []);
+  return html`<div ref=${element} class=${`notice ${kind} ${className}`} role=${live ? 'status' : undefined}>
     <span class="mark" aria-hidden="true"></span>
     <div>${title && html`<strong>${title}</strong>`}${children && html`<div>${children}</div>`}</div>
   </div>`;
@@ -110,17 +117,19 @@ export function Answered({from, children}) {
   if (!from.answer) {
     return from.failure ? html`<${Failure} failure=${from.failure} again=${from.reload} />` : html`<${Loading} />`;
   }
-  return html`${from.failure && html`<${Failure} failure=${from.failure} again=${from.reload} />`}
+  return html`${from.failure && html`<${Failure} failure=${from.failure} again=${from.reload} staleSince=${from.at} />`}
     <${Missing} missing=${from.answer.missing} />
     ${children(from.answer)}`;
 }
 
-export function Failure({failure, again}) {
+/** `again` repeats a query, and `staleSince` is the time of the response that is still shown below. */
+export function Failure({failure, again, staleSince}) {
   if (failure.lacking) {
     return html`<${Notice} title=${t('common.notSupported')} live>${failure.message}<//>`;
   }
-  return html`<${Notice} kind="bad" title=${t('common.requestFailed')} live>
-    <div>${withLinks(failure.message)}</div>${again && html`<button class="small" onClick=${again}>${t('common.tryAgain')}</button>`}
+  return html`<${Notice} kind="bad" title=${t('common.requestFailed')} live reveal=${!again} className=${staleSince ? 'stale' : ''}>
+    <div>${withLinks(failure.message)}</div>${staleSince && html`<div>${t('common.stale', {time: clock(staleSince)})}</div>`}
+    ${again && html`<button type="button" class="small" onClick=${again}>${t('common.tryAgain')}</button>`}
   <//>`;
 }
 
@@ -162,34 +171,55 @@ export function Field({label, hint, children, className = ''}) {
   return html`<label class=${`field ${className}`}><span>${label}</span>${children}${hint && html`<small>${hint}</small>`}</label>`;
 }
 
-/** A dialogue over the page. The browser keeps the focus in it, and Escape closes it. */
-export function Dialog({title, close, children}) {
+/** A dialogue over the page. The browser keeps the focus in it. Escape calls `close`, and closes it unless it `stays`. */
+export function Dialog({title, close, stays = false, children}) {
   const dialog = useRef(null);
   useEffect(() => {
     const before = document.activeElement;
     dialog.current.showModal();
     dialog.current.querySelector('form input:not([type=checkbox]), form textarea')?.focus();
-    return () => before?.focus?.();
+    // The page is inert until the dialog has been removed.
+    return () => queueMicrotask(() => before?.focus?.());
   }, []);
-  return html`<dialog ref=${dialog} onClose=${close} aria-label=${typeof title === 'string' ? title : undefined}>
+  function closed() {
+    if (stays) {
+      dialog.current.showModal();
+    }
+    close();
+  }
+  return html`<dialog ref=${dialog} tabindex="-1" onClose=${closed} aria-label=${typeof title === 'string' ? title : undefined}>
     <div class="card-head"><h2>${title}</h2><button class="quiet" type="button" aria-label=${t('common.close')} onClick=${close}>✕</button></div>
     ${children}
   </dialog>`;
 }
 
-/** Runs something that takes a while. While it runs, `busy` is true; then `failure` or `result` tells what came of it. */
+const IDLE = {busy: false, failure: null, result: null};
+
+/**
+ * Runs something that takes a while. While it runs, `busy` is true; then `failure` or `result` has its outcome.
+ * `clear` and a later run discard the outcome of a run in flight, whose promise then resolves to null, as after a failure.
+ */
 export function useWork(work) {
-  const [state, setState] = useState({busy: false, failure: null, result: null});
+  const [state, setState] = useState(IDLE);
+  const latest = useRef(0);
   async function run(...values) {
-    setState({busy: true, failure: null, result: null});
+    const own = ++latest.current;
+    setState({...IDLE, busy: true});
+    let outcome;
     try {
-      const result = await work(...values);
-      setState({busy: false, failure: null, result});
-      return result;
+      outcome = {...IDLE, result: await work(...values)};
     } catch (failure) {
-      setState({busy: false, failure, result: null});
+      outcome = {...IDLE, failure};
+    }
+    if (own !== latest.current) {
       return null;
     }
+    setState(outcome);
+    return outcome.result;
   }
-  return {...state, run, clear: () => setState({busy: false, failure: null, result: null})};
+  function clear() {
+    latest.current++;
+    setState(IDLE);
+  }
+  return {...state, run, clear};
 }

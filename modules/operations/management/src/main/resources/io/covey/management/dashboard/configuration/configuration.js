@@ -2,10 +2,13 @@
 import {html} from '../common/page.js';
 import {useState} from '../lib/hooks.js';
 import {ask, useAnswer, withQuery} from '../common/api.js';
-import {bytes, duration, language, source, t} from '../i18n/text.js';
-import {Answered, Applied, Badge, Card, Dialog, Failure, Field, Prose, Said, Table, Title, address, useWork} from '../common/parts.js';
-import {Change} from '../common/change.js';
+import {bytes, exactDuration, language, source, t} from '../i18n/text.js';
+import {Answered, Badge, Card, Field, Prose, Said, Table, Title, address} from '../common/parts.js';
+import {Change, ChangeDialog} from '../common/change.js';
+import {ChangedKeys, effectOf} from '../common/effect.js';
 import chineseSettings from '../i18n/chinese-settings.js';
+
+const RELOAD_MILLIS = 60_000;
 
 const SECTIONS = {
   mqtt: 'MQTT',
@@ -53,7 +56,7 @@ function Path({text}) {
 function Value({setting}) {
   const [unit, seconds] = UNITS[setting.unit] ?? [];
   const amount = Number(setting.value);
-  const larger = setting.unit?.startsWith('bytes') && amount >= 1024 ? bytes(amount) : amount * seconds >= 120 && duration(amount * seconds);
+  const larger = setting.unit?.startsWith('bytes') && amount >= 1024 ? bytes(amount) : amount * seconds >= 120 && exactDuration(amount * seconds);
   return html`<code><${Path} text=${setting.value || t('common.empty')} /></code>${unit && html` <span class="faint">${unit}${larger && ` (${larger})`}</span>`}`;
 }
 
@@ -74,34 +77,39 @@ function Source({setting}) {
 }
 
 export function Reset({setting, done}) {
-  return html`<${Change} text=${t('configuration.reset')} confirm=${t('configuration.reset')} done=${done}
+  return html`<${Change} text=${t('configuration.reset')} confirm=${t('configuration.reset')} done=${done} reviewFirst review=${() => effectOf({reset: setting.key})}
     send=${() => ask(withQuery('configuration', {key: setting.key}), {method: 'DELETE'})}>
     <p><code>${setting.key}</code></p><p>${t('configuration.resetEffect')}</p><//>`;
 }
 
+function Reload({done}) {
+  return html`<${Change} text=${t('configuration.reload')} confirm=${t('configuration.reload')} kind="" done=${done} reviewFirst
+    review=${() => effectOf({reload: 'all'})} send=${() => ask('reload', {method: 'POST', timeoutMillis: RELOAD_MILLIS})}
+    outcome=${(result) => html`<div><${ChangedKeys} nodes=${result.reloaded} /></div>`}><p>${t('configuration.reloadEffect')}</p><//>`;
+}
+
+/** The field of a secret starts empty, so an empty value removes the secret only if the user says so. */
 function Edit({setting, close, done}) {
-  const [value, setValue] = useState(setting.value.includes('****') ? '' : setting.value); // saving the mask would replace the secret
-  const work = useWork(async () => {
-    const result = await ask('configuration', {method: 'PATCH', body: {[setting.key]: value}});
+  const isMasked = setting.value.includes('****');
+  const [value, setValue] = useState(isMasked ? '' : setting.value);
+  const [removes, setRemoves] = useState(false);
+  const settings = {[setting.key]: removes ? '' : value};
+  const [unit, seconds] = UNITS[setting.unit] ?? [];
+  const outcome = ({stored}) => html`<p>${stored ? t('configuration.overrideKept') : t('configuration.changeLostRestart')}</p>
+    ${!stored && html`<pre>${setting.key}: ${settings[setting.key]}</pre>`}`;
+  const finish = () => {
+    close();
     done();
-    return result;
-  });
-  return html`<${Dialog} title=${t('configuration.changeSetting')} close=${close}>
-    ${work.result ? html`<${Applied} result=${work.result} title=${t('configuration.appliedAllNodes')} />
-      <p>${work.result.stored ? t('configuration.overrideKept') : t('configuration.changeLostRestart')}</p>
-      ${!work.result.stored && html`<pre>${setting.key}: ${value}</pre>`}
-      <button class="main" onClick=${close}>${t('common.close')}</button>` : html`
-      <form class="stack" onSubmit=${(event) => {
-        event.preventDefault();
-        work.run();
-      }}>
-        <p><${Prose} text=${meaning(setting)} /></p>
-        <${Field} label=${setting.key} hint=${`${t('configuration.defaultLabel', {value: setting.default || t('common.empty')})} ${UNITS[setting.unit]?.[0] ?? ''}`}>
-          ${setting.choices?.length > 0 ? html`<select value=${value} onChange=${(event) => setValue(event.target.value)}>${setting.choices.map((choice) => html`<option value=${choice}>${choice}</option>`)}</select>`
-            : html`<input value=${value} spellcheck=${false} onInput=${(event) => setValue(event.target.value)} />`}<//>
-        ${work.failure && html`<${Failure} failure=${work.failure} />`}
-        <div class="actions"><button class="main" disabled=${work.busy}>${t('common.save')}</button><button type="button" onClick=${close}>${t('common.cancel')}</button></div>
-      </form>`}
+  };
+  return html`<${ChangeDialog} title=${t('configuration.changeSetting')} close=${finish} outcome=${outcome} review=${() => effectOf({settings})}
+      send=${() => ask('configuration', {method: 'PATCH', body: settings})}>
+    <p><${Prose} text=${meaning(setting)} /></p>
+    <${Field} label=${setting.key} hint=${`${t('configuration.defaultLabel', {value: setting.default || t('common.empty')})} ${unit ?? ''}`}>
+      ${setting.choices?.length > 0 ? html`<select value=${value} onChange=${(event) => setValue(event.target.value)}>${setting.choices.map((choice) => html`<option value=${choice}>${choice}</option>`)}</select>`
+        : html`<input value=${value} required=${isMasked} disabled=${removes} placeholder=${isMasked ? t('configuration.newSecret') : undefined} spellcheck=${false}
+          onInput=${(event) => setValue(event.target.value)} />`}<//>
+    ${seconds && html`<p class="faint small">${t('configuration.durationHint', {unit})}</p>`}
+    ${isMasked && html`<label class="check"><input type="checkbox" checked=${removes} onChange=${() => setRemoves(!removes)} />${t('configuration.removeSecret')}</label>`}
   <//>`;
 }
 
@@ -115,7 +123,7 @@ export function Configuration({me, mayChange, parameters}) {
   const wanted = (setting) => `${setting.key} ${setting.meaning} ${meaning(setting)}`.toLowerCase().includes(part.toLowerCase());
   const matching = grouped(found.answer?.settings.filter(wanted) ?? []);
   const chosen = matching.find(([id]) => id === parameters.section);
-  return html`<${Title} text=${t('common.configuration')} />
+  return html`<${Title} text=${t('common.configuration')}>${mayChange && html`<${Reload} done=${found.reload} />`}<//>
     <${Card}>
       <form class="filters" role="search" onSubmit=${(event) => event.preventDefault()}>
         <${Field} label=${t('configuration.search')}><input type="search" value=${part} placeholder="mqtt.queue" onInput=${(event) => setPart(event.target.value)} /><//>

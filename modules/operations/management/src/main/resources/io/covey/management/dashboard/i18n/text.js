@@ -97,6 +97,25 @@ export function duration(seconds) {
   return new Intl.NumberFormat(language, {style: 'unit', unit, unitDisplay: 'long'}).format(Math.floor(seconds / length));
 }
 
+/** Returns the length in seconds of the largest unit that divides a time. */
+export function wholeUnitOf(seconds) {
+  return Number(STEPS.find(([, length]) => seconds >= length && seconds % length === 0)?.[1] ?? 1);
+}
+
+function unitFormat(length) {
+  return new Intl.NumberFormat(language, {style: 'unit', unit: STEPS.find((step) => step[1] === length)[0], unitDisplay: 'long'});
+}
+
+/** Formats a configured time without rounding it, such as "90 minutes". */
+export function exactDuration(seconds) {
+  return unitFormat(wholeUnitOf(seconds)).format(seconds / wholeUnitOf(seconds));
+}
+
+/** Returns the name of the unit that has this many seconds. */
+export function timeUnit(length) {
+  return unitFormat(length).formatToParts(2).find((part) => part.type === 'unit').value;
+}
+
 export function ago(time) {
   const seconds = Math.max(0, (Date.now() - new Date(time).getTime()) / 1000);
   return seconds < 5 ? t('time.justNow') : t('time.ago', {time: duration(seconds)});

@@ -5,6 +5,7 @@ import {naturally, number, t} from '../i18n/text.js';
 import {Answered, Badge, Card, Said, Table, Title, address} from '../common/parts.js';
 import {ExportCsv} from '../common/csv.js';
 import {AddSection, CERTIFICATE_INPUTS, EditSection} from './section-form.js';
+import {DeadLetters} from './sinks.js';
 import {Rates} from './rates.js';
 
 const INPUTS = [
@@ -16,8 +17,9 @@ const INPUTS = [
   ...CERTIFICATE_INPUTS,
 ];
 
-export function Bridges({mayChange}) {
+export function Bridges({parameters: {id}, mayChange}) {
   const found = useAnswer('bridges', 5);
+  const selected = found.answer?.bridges.find((bridge) => bridge.name === id);
   return html`<${Title} text=${t('common.bridges')}><${ExportCsv} path="bridges" list="bridges" />
     ${mayChange && html`<${AddSection} kind="bridges" text=${t('bridges.add')} inputs=${INPUTS} done=${found.reload} />`}<//>
     <${Card}><${Answered} from=${found}>${(answer) => html`
@@ -30,10 +32,12 @@ export function Bridges({mayChange}) {
         [t('bridges.forwardedIn'), (bridge) => number(bridge.copiedIn), 'number'],
         [t('common.queue'), (bridge) => html`<a href=${address('client', {id: `$bridge/${bridge.name}`})}>${number(bridge.queued ?? 0)}</a>`, 'number'],
         [t('common.dropped'), (bridge) => number(bridge.dropped), 'number'],
-        [t('common.deadLetters'), (bridge) => bridge.deadLetters > 0 ? html`<a href=${address('client', {id: `$bridge/${bridge.name}/dead-letters`})}>${number(bridge.deadLetters)}</a>` : 0, 'number'],
+        [t('common.deadLetters'), (bridge) => bridge.deadLetters > 0 ? html`<a href=${address('bridges', {id: bridge.name})}>${number(bridge.deadLetters)}</a>` : 0, 'number'],
         ['', (bridge) => mayChange ? html`<div class="actions tight"><${EditSection} section=${`bridges.${bridge.name}`} inputs=${INPUTS} done=${found.reload} /></div>`
           : html`<a href=${address('configuration', {search: `bridges.${bridge.name}.`})}>${t('configuration.settings')}</a>`],
       ]} />`}<//><//>
+    ${selected && html`<h2>${id}</h2>
+      <${DeadLetters} path=${`bridges/${encodeURIComponent(id)}/dead-letters`} count=${selected.deadLetters} mayChange=${mayChange} />`}
     ${found.answer && html`<${Rates} at=${found.at} isComplete=${found.answer.missing.nodes.length === 0} counters=${found.answer.bridges.flatMap((bridge) => [
       [`${bridge.name}: ${t('bridges.forwardedOut')}`, bridge.copiedOut], [`${bridge.name}: ${t('bridges.forwardedIn')}`, bridge.copiedIn]])} />`}`;
 }

@@ -39,7 +39,7 @@ export function RuleTester({sql = EXAMPLE_SQL, message = EXAMPLE_MESSAGE}) {
     });
     work.run(body);
   }
-  return html`<${Card} title=${t('tester.title')}><form class="stack" onSubmit=${submit}>
+  return html`<${Card} title=${t('tester.title')}><form class="stack" onSubmit=${submit} onInput=${work.clear}>
     <${Field} label="SQL"><textarea name="sql" required defaultValue=${sql} spellcheck=${false} /><//>
     <div class="row">
       <${Field} label=${t('common.topic')}><input name="topic" required defaultValue=${message.topic} spellcheck=${false} /><//>

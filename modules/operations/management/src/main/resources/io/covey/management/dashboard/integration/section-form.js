@@ -1,9 +1,10 @@
 // Creates, edits and removes a bridge, a sink or a source, which is a named section of the configuration.
-import {html, useState} from '../common/page.js';
+import {html, useEffect, useRef, useState} from '../common/page.js';
 import {ask, useAnswer, withQuery} from '../common/api.js';
 import {t} from '../i18n/text.js';
 import {Answered, Failure, Field, Notice, Said, address, useWork} from '../common/parts.js';
 import {Change, linesOf, write} from '../common/change.js';
+import {effectOf} from '../common/effect.js';
 
 /**
  * @typedef {object} Input
@@ -16,7 +17,7 @@ import {Change, linesOf, write} from '../common/change.js';
  * @property {boolean} [required]
  * @property {string} [example]
  * @property {unknown} [hint]
- * @typedef {{key: string, value: string, overridden: boolean}} Setting
+ * @typedef {{key: string, value: string, overridden: boolean, unit?: string}} Setting
  * @typedef {Record<string, string>} Fields
  */
 
@@ -128,11 +129,16 @@ export function changesOf(section, inputs, values, fields) {
 }
 
 /** @param {Record<string, string>} changes */
-function save(changes) {
+function requireAny(changes) {
   if (Object.keys(changes).length === 0) {
     throw new Error(String(t('section.nothingChanged')));
   }
-  return write('PATCH', 'configuration', changes);
+  return changes;
+}
+
+/** @param {Record<string, string>} changes */
+function save(changes) {
+  return write('PATCH', 'configuration', requireAny(changes));
 }
 
 /**
@@ -145,9 +151,15 @@ function TestButton({sectionOf, inputs, values}) {
     const section = sectionOf(fields);
     return write('POST', `${section.replace('.', '/')}/test`, changesOf(section, inputs, values, fields));
   });
+  const button = useRef(null);
+  useEffect(() => { // a result is about the values that were tested
+    const {form} = button.current;
+    form.addEventListener('input', work.clear);
+    return () => form.removeEventListener('input', work.clear);
+  }, []);
   /** @param {{currentTarget: {form: HTMLFormElement}}} event */
   const test = ({currentTarget: {form}}) => form.reportValidity() && work.run(Object.fromEntries(new FormData(form)));
-  return html`<div><button type="button" disabled=${work.busy} onClick=${test}>${t('section.test')}</button></div>
+  return html`<div><button ref=${button} type="button" disabled=${work.busy} onClick=${test}>${t('section.test')}</button></div>
     ${work.failure && html`<${Failure} failure=${work.failure} />`}
     ${work.result && html`<${Notice} live kind=${work.result.ok ? 'good' : 'bad'}
       title=${work.result.ok ? t('section.testPassed', {node: work.result.node}) : t('section.testFailed', {node: work.result.node})}>
@@ -199,7 +211,9 @@ export function EditSection({section, inputs, done, removed = done}) {
   const [loaded] = useState({});
   const editable = [...inputs.filter((input) => input.key !== 'type'), {key: 'enabled', label: t('section.enabled'), kind: /** @type {const} */ ('switch')}];
   /** @param {Record<string, string>} fields */
-  const send = (fields) => save(changesOf(section, Object.keys(loaded).length === 0 ? [] : editable, loaded, fields));
+  const changes = (fields) => changesOf(section, Object.keys(loaded).length === 0 ? [] : editable, loaded, fields);
+  const send = (/** @type {Fields} */ fields) => save(changes(fields));
+  const review = (/** @type {Fields} */ fields) => effectOf({settings: requireAny(changes(fields))});
   const found = useAnswer('configuration');
   // Only overrides can be removed.
   const removable = found.answer?.settings.some((/** @type {{key: string, overridden: boolean}} */ each) => each.overridden && each.key.startsWith(`${section}.`));
@@ -207,8 +221,9 @@ export function EditSection({section, inputs, done, removed = done}) {
     found.reload();
     next();
   };
-  return html`<${Change} text=${t('section.edit')} title=${section} send=${send} done=${reloadAnd(done)}>
+  return html`<${Change} text=${t('section.edit')} title=${section} send=${send} review=${review} done=${reloadAnd(done)}>
       <${CurrentInputs} section=${section} inputs=${editable} loaded=${loaded} /><//>
     ${removable && html`<${Change} text=${t('section.remove')} confirm=${t('section.remove')} title=${section} kind="small danger" done=${reloadAnd(removed)}
+      reviewFirst review=${() => effectOf({reset: section})}
       send=${() => ask(withQuery('configuration', {key: section}), {method: 'DELETE'})}><p>${t('section.removeEffect')}</p><//>`}`;
 }

@@ -1,10 +1,11 @@
 // The sinks of the cluster, the details and dead letters of one, and the rule tester.
-import {html} from '../common/page.js';
+import {html, useState} from '../common/page.js';
 import {ask, useAnswer} from '../common/api.js';
 import {bytes, duration, naturally, number, t} from '../i18n/text.js';
 import {Answered, Applied, Badge, Card, ClientLink, Failure, Notice, Said, Table, Time, Title, address, useWork} from '../common/parts.js';
 import {ExportCsv} from '../common/csv.js';
 import {Facts} from '../common/controls.js';
+import {RemovalDialog, target} from '../common/removal.js';
 import {Payload} from '../messages/payload.js';
 import {RuleTester} from './rule-tester.js';
 import {AddSection, CERTIFICATE_INPUTS, EditSection} from './section-form.js';
@@ -143,24 +144,18 @@ async function replay(path) {
     ${queued > 0 && html`<div>${t('sinks.replayedPending')}</div>`}<//>`;
 }
 
-/** @param {{path: string, count: number, mayChange: boolean, confirmation?: unknown}} properties */
-export function DeadLetters({path, count, mayChange, confirmation = t('sinks.confirmPurge')}) {
+/** @param {{path: string, count: number, mayChange: boolean}} properties */
+export function DeadLetters({path, count, mayChange}) {
   const found = useAnswer(`${path}?limit=${DEAD_LETTERS_SHOWN}`, REFRESH_SECONDS);
-  const work = useWork(async (/** @type {boolean} */ purge) => {
-    try {
-      if (!purge) {
-        return await replay(path);
-      }
-      const {purged} = await ask(path, {method: 'DELETE'});
-      return html`<${Notice} live kind="good" title=${t('sinks.purged', {n: purged})} />`;
-    } finally {
-      found.reload();
-    }
-  });
+  const work = useWork(() => replay(path).finally(found.reload));
+  const [isPurging, setPurging] = useState(false);
+  function purge() {
+    work.clear();
+    setPurging(true);
+  }
   const actions = mayChange && count > 0 && html`
-    <button class="small" disabled=${work.busy} onClick=${() => work.run(false)}>${t('sinks.replay')}</button>
-    <button class="small danger" disabled=${work.busy}
-      onClick=${() => confirm(String(confirmation)) && work.run(true)}>${t('sinks.purge')}</button>`;
+    <button class="small" disabled=${work.busy} onClick=${() => work.run()}>${t('sinks.replay')}</button>
+    <button class="small danger" disabled=${work.busy} onClick=${purge}>${t('sinks.purge')}</button>`;
   /** @param {{deadLetters: DeadLetter[]}} response */
   const show = (response) => html`<${Table} label=${t('common.deadLetters')} rows=${response.deadLetters}
     empty=${t('sinks.noDeadLetters')} columns=${[...DEAD_LETTER_COLUMNS, KIND_COLUMN]} />
@@ -169,6 +164,8 @@ export function DeadLetters({path, count, mayChange, confirmation = t('sinks.con
   return html`<${Card} title=${t('common.deadLetters')} actions=${actions}>
     ${work.failure && html`<${Failure} failure=${work.failure} />`}
     ${work.result}
+    ${isPurging && html`<${RemovalDialog} title=${t('sinks.purge')} targets=${[target('DELETE', path)]} close=${() => setPurging(false)} done=${found.reload}>
+      <p>${t('sinks.purgeEffect')}</p><//>`}
     <${Answered} from=${found}>${show}<//><//>`;
 }
 

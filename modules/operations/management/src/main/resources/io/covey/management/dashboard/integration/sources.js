@@ -121,7 +121,7 @@ function SourceDetail({name, mayChange}) {
         counters=${[[t('sources.received'), source.received], [t('sources.published'), source.published]]} />
       ${source.partitions.length > 0 && html`<${Card} title=${t('sources.partitions')}>
         <${Table} label=${t('sources.partitions')} rows=${source.partitions} columns=${PARTITION_COLUMNS} /><//>`}
-      <${DeadLetters} path=${`${path}/dead-letters`} count=${source.deadLetters} mayChange=${mayChange} confirmation=${t('sources.confirmPurge')} />`;
+      <${DeadLetters} path=${`${path}/dead-letters`} count=${source.deadLetters} mayChange=${mayChange} />`;
   };
   return html`<${Answered} from=${found}>${show}<//>`;
 }

@@ -1,12 +1,15 @@
 // The groups that collect messages without members, with their settings and dead letters.
 import {html, useState} from '../common/page.js';
-import {ask, useAnswer, withQuery} from '../common/api.js';
-import {bytes, duration, naturally, number, t} from '../i18n/text.js';
+import {useAnswer} from '../common/api.js';
+import {bytes, duration, naturally, number, t, wholeUnitOf} from '../i18n/text.js';
 import {Answered, Badge, Card, Field, Notice, Said, Table, Title, address} from '../common/parts.js';
 import {Tabs} from '../common/controls.js';
 import {Change, write} from '../common/change.js';
+import {effectOf} from '../common/effect.js';
+import {RemovalDialog, target} from '../common/removal.js';
 import {Inputs, changesOf} from '../integration/section-form.js';
 import {DeadLetters} from '../integration/sinks.js';
+import {useGroupDrops} from './group-drops.js';
 import {SUBSCRIPTION_TABS} from './subscriptions.js';
 
 /**
@@ -18,6 +21,9 @@ import {SUBSCRIPTION_TABS} from './subscriptions.js';
  */
 
 const REFRESH_SECONDS = 3;
+
+/** @type {Record<number, string>} */
+const SUFFIXES = {1: 's', 60: 'm', 3_600: 'h', 86_400: 'd'};
 
 /** @type {Input[]} the settings that identify a group, and cannot change */
 const IDENTITY = [
@@ -39,28 +45,46 @@ const SETTINGS = [
 ];
 
 /**
- * @param {string} name
  * @param {Input[]} inputs
  * @param {Fields} values the current values
  * @param {Fields} fields the form's values
  */
-function declare(name, inputs, values, fields) {
+function changedKeys(inputs, values, fields) {
   const changes = Object.entries(changesOf('', inputs, values, fields)).map(([key, value]) => [key.slice(1), value || '0']);
   if (changes.length === 0) {
     throw new Error(String(t('section.nothingChanged')));
   }
+  return changes;
+}
+
+/**
+ * @param {string} name
+ * @param {unknown[][]} changes
+ */
+function declare(name, changes) {
   return write('PUT', `groups/${encodeURIComponent(name)}`, Object.fromEntries(changes));
 }
 
-/** @param {{groups: Group[], done: () => void}} properties */
-function AddGroup({groups, done}) {
+/** @param {{value: string, unit?: string}} setting returns its value as it can be typed, such as 7d */
+function withUnit({value, unit}) {
+  const seconds = Number(value) / (unit === 'milliseconds' ? 1000 : 1);
+  if (!['seconds', 'milliseconds'].includes(unit ?? '') || !(seconds > 0)) {
+    return value;
+  }
+  return Number.isInteger(seconds) ? `${seconds / wholeUnitOf(seconds)}${SUFFIXES[wholeUnitOf(seconds)]}` : `${value}ms`;
+}
+
+/** @param {{done: () => void}} properties */
+function AddGroup({done}) {
   const inputs = [...IDENTITY, ...SETTINGS];
   /** @param {Fields} fields */
-  function send(fields) {
-    if (groups.some((group) => group.configured && group.name === fields.name)) {
+  async function send(fields) {
+    // The list of the page is not refreshed while this dialog is open.
+    const {groups} = await write('GET', 'groups', undefined);
+    if (groups.some((/** @type {Group} */ group) => group.configured && group.name === fields.name)) {
       throw new Error(String(t('section.exists', {name: fields.name})));
     }
-    return declare(fields.name, inputs, {strategy: 'default', overflow: 'default'}, fields);
+    return declare(fields.name, changedKeys(inputs, {strategy: 'default', overflow: 'default'}, fields));
   }
   return html`<${Change} text=${t('declared.add')} kind="main" send=${send} done=${done}>
     <${Field} label=${t('bridges.name')}><input name="name" required pattern="[A-Za-z0-9][\\w\\-]*" spellcheck=${false} /><//>
@@ -72,7 +96,7 @@ function CurrentSettings({name, loaded}) {
   const prefix = `groups.${name}.`;
   /** @param {{settings: import('../integration/section-form.js').Setting[]}} response */
   function show({settings}) {
-    settings.filter(({key}) => key.startsWith(prefix)).forEach(({key, value}) => Object.assign(loaded, {[key.slice(prefix.length)]: value}));
+    settings.filter(({key}) => key.startsWith(prefix)).forEach((setting) => Object.assign(loaded, {[setting.key.slice(prefix.length)]: withUnit(setting)}));
     return html`<${Inputs} inputs=${SETTINGS} values=${loaded} />`;
   }
   return html`<${Answered} from=${useAnswer('configuration')}>${show}<//>`;
@@ -81,18 +105,21 @@ function CurrentSettings({name, loaded}) {
 /** @param {{group: Group, deleting: (group: Group) => void, done: () => void}} properties */
 function GroupActions({group, deleting, done}) {
   const [loaded] = useState({});
-  const messages = group.queued + group.leased;
-  // The confirmation covers only a backlog that the dialog has shown.
-  const path = withQuery(`groups/${encodeURIComponent(group.name)}`, {force: messages + group.deadLetters > 0});
-  async function remove() {
-    deleting(group);
-    return {failed: [], missing: (await ask(path, {method: 'DELETE'})).missing};
-  }
-  return html`${group.configured && html`<${Change} text=${t('section.edit')} title=${group.name} done=${done}
-      send=${(/** @type {Fields} */ fields) => declare(group.name, SETTINGS, loaded, {...loaded, ...fields})}>
+  const changes = (/** @type {Fields} */ fields) => changedKeys(SETTINGS, loaded, {...loaded, ...fields});
+  /** @param {Fields} fields */
+  const review = (fields) => effectOf({settings: Object.fromEntries(changes(fields).map(([key, value]) => [`groups.${group.name}.${key}`, value]))});
+  return html`${group.configured && html`<${Change} text=${t('section.edit')} title=${group.name} done=${done} review=${review}
+      send=${(/** @type {Fields} */ fields) => declare(group.name, changes(fields))}>
       <${CurrentSettings} name=${group.name} loaded=${loaded} /><//>`}
-    <${Change} text=${t('declared.delete')} confirm=${t('declared.delete')} title=${group.name} kind="small danger" send=${remove} done=${done}>
-      <p>${t('declared.deleteEffect', {messages: number(messages), letters: number(group.deadLetters)})}</p><//>`;
+    <button class="small danger" onClick=${() => deleting(group)}>${t('declared.delete')}</button>`;
+}
+
+/** @param {{name: string, close: () => void, done: () => void}} properties */
+function DeleteGroup({name, close, done}) {
+  /** @param {{members: number, messages: number}} response */
+  const remark = ({members, messages}) => members > 0 && html`<p>${t('declared.membersKeep', {members, messages})}</p>`;
+  return html`<${RemovalDialog} title=${name} confirm=${t('declared.delete')} targets=${[target('DELETE', `groups/${encodeURIComponent(name)}`)]}
+    newMessages="force" remark=${remark} close=${close} done=${done}><p>${t('declared.deleteEffect')}</p><//>`;
 }
 
 /** @type {[unknown, (group: Group) => unknown, string?][]} */
@@ -113,30 +140,31 @@ const COLUMNS = [
 /** @param {{parameters: {id?: string}, mayChange: boolean}} properties */
 export function DeclaredGroups({parameters: {id}, mayChange}) {
   const found = useAnswer('groups', REFRESH_SECONDS);
-  // The row of a deleted group stays until its dialog closes.
-  const [deleted, setDeleted] = useState(/** @type {Group | null} */ (null));
+  const [deleting, setDeleting] = useState(/** @type {Group | null} */ (null));
   /** @type {Group[]} */
-  const present = found.answer?.groups.filter((/** @type {Group} */ group) => group.name !== deleted?.name) ?? [];
-  const all = deleted ? [...present, deleted] : present;
-  const selected = present.find((group) => group.name === id);
-  function done() {
-    if (deleted && deleted.name === id) {
+  const all = found.answer?.groups ?? [];
+  const selected = all.find((group) => group.name === id && group.name !== deleting?.name);
+  function closeDeletion() {
+    if (deleting.name === id && !all.some((group) => group.name === id)) {
       location.replace(address('declared'));
     }
-    setDeleted(null);
-    found.reload();
+    setDeleting(null);
   }
+  const dropsOf = useGroupDrops();
+  const dropped = [t('common.dropped'), (/** @type {Group} */ group) => dropsOf(
+    ({subscription, tenant}) => subscription === group.subscription && tenant === group.tenant), 'number'];
   const actions = ['', (/** @type {Group} */ group) => html`<div class="actions">
-    <${GroupActions} group=${group} deleting=${setDeleted} done=${done} /></div>`];
+    <${GroupActions} group=${group} deleting=${setDeleting} done=${found.reload} /></div>`];
   /** @param {{pending: string[]}} response */
   const show = ({pending}) => html`
     ${pending.length > 0 && html`<${Notice} kind="warning" title=${t('declared.pending', {names: pending.join(', ')})} />`}
     <${Table} label=${t('declared.title')} rows=${naturally(all, (group) => group.name)} keyOf=${(/** @type {Group} */ group) => group.name}
-      columns=${mayChange ? [...COLUMNS, actions] : COLUMNS} empty=${t('declared.none')} />`;
-  return html`<${Title} text=${t('common.subscriptions')}>${mayChange && html`<${AddGroup} groups=${all} done=${found.reload} />`}<//>
+      columns=${[...COLUMNS, dropped, ...mayChange ? [actions] : []]} empty=${t('declared.none')} />`;
+  return html`<${Title} text=${t('common.subscriptions')}>${mayChange && html`<${AddGroup} done=${found.reload} />`}<//>
     <${Tabs} current="declared" pages=${SUBSCRIPTION_TABS} />
     <${Card}><${Answered} from=${found}>${show}<//><//>
     ${selected && html`<h2>${selected.name}</h2>
       <${DeadLetters} key=${id} path=${`groups/${encodeURIComponent(selected.name)}/dead-letters`} count=${selected.deadLetters}
-        mayChange=${mayChange} confirmation=${t('declared.confirmPurge')} />`}`;
+        mayChange=${mayChange} />`}
+    ${deleting && html`<${DeleteGroup} name=${deleting.name} close=${closeDeletion} done=${found.reload} />`}`;
 }

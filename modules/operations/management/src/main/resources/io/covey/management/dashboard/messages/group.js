@@ -4,6 +4,7 @@ import {useAnswer, withQuery} from '../common/api.js';
 import {number, t} from '../i18n/text.js';
 import {Answered, Badge, Card, ClientLink, Notice, Said, Table, Time, Title, address} from '../common/parts.js';
 import {State} from '../clients/clients.js';
+import {useGroupDrops} from './group-drops.js';
 import {Facts, useLimit} from '../common/controls.js';
 
 /**
@@ -59,6 +60,7 @@ export function SharedGroup({parameters: {share = '', filter = ''}}) {
   const name = `$share/${share}/${filter}`;
   const [limit, more] = useLimit(PER_PAGE, name);
   const found = useAnswer(withQuery('subscriptions/group', {share, filter, limit}), REFRESH_SECONDS);
+  const dropsOf = useGroupDrops();
   /** @param {Group} group */
   const show = (group) => html`
     ${group.queues.keyMismatch && html`<${Notice} kind="warning" title=${t('group.keyMismatch')}>${t('group.keyMismatchDetail')}<//>`}
@@ -71,6 +73,7 @@ export function SharedGroup({parameters: {share = '', filter = ''}}) {
       [t('group.waiting'), number(group.waiting)],
       [t('group.leased'), number(group.leased)],
       [t('group.setAside'), number(group.setAside)],
+      [t('common.dropped'), dropsOf((drops) => drops.group === name)],
     ]} /><//>
     <${Card} title=${t('subscriptions.members')}><p class="faint">${t('group.legend')}</p>
       <${Table} label=${t('subscriptions.members')} rows=${group.members}

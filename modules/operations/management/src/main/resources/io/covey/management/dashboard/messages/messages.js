@@ -27,9 +27,10 @@ function Subscribe() {
       <${Field} className="wide" label=${t('common.topicFilter')}><input required value=${filter} spellcheck=${false} disabled=${running !== null} onInput=${(event) => setFilter(event.target.value)} /><//>
       <button class=${running === null ? 'main' : ''}>${running === null ? t('common.subscribe') : t('common.stop')}</button>
     </form>
-    ${stream.failed && html`<${Notice} kind="bad" live title=${t('messages.subscriptionFailed')}>${t('messages.exampleTopicFilters')}<//>`}
+    ${stream.failed && html`<${Notice} kind="bad" live title=${t('messages.subscriptionFailed')}>${t('messages.checkNodeAndFilter')}<//>`}
+    ${running !== null && stream.ended && html`<${Notice} kind="bad" live title=${t('messages.ended')}>${t('messages.endedDetail')}<//>`}
     ${stream.lost > 0 && html`<${Notice} kind="warning" title=${t('messages.messagesSkippedBecause', {n: stream.lost})} />`}
-    ${running !== null && !stream.failed && stream.events.length === 0 && html`<p class="waiting" role="status">${t('messages.waitingMessages')}</p>`}
+    ${running !== null && stream.open && stream.events.length === 0 && html`<p class="waiting" role="status">${t('messages.waitingMessages')}</p>`}
     <ol class="messages" aria-label=${t('messages.messagesNewestFirst')}>${stream.events.map((message) => html`<${Message} key=${message.key} message=${message} />`)}</ol>
   <//>`;
 }

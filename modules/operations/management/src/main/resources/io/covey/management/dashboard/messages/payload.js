@@ -20,6 +20,7 @@ export function Payload({message, whole = false}) {
     return html`<code class="payload"><${Said} text=${readable(message).payload} whole=${whole} /></code> <${Badge}>${message.decoded?.schema ?? 'Sparkplug B'}<//>`;
   }
   return html`<code class="payload"><${Said} text=${message.payload} whole=${whole} /></code>
+    ${whole && message.truncated && html` <span class="faint">${t('payload.truncated', {size: bytes(message.bytes)})}</span>`}
     ${message.decoded?.error && html` <span class="faint">${t('payload.notDecoded', message.decoded)}</span>`}
     ${message.encoding === 'base64' && html` <span class="faint">${t('payload.notTextShown', {size: bytes(message.bytes)})}</span>`}`;
 }

@@ -4,6 +4,7 @@ import {useState} from '../lib/hooks.js';
 import {ask} from '../common/api.js';
 import {t} from '../i18n/text.js';
 import {Failure, Field, Notice, useWork} from '../common/parts.js';
+import {Duration} from '../common/controls.js';
 import {PropertyFields} from './properties.js';
 
 /** @param original a message whose payload, QoS and properties the form starts with */
@@ -17,7 +18,7 @@ export function PublishForm({topic = '', original = {}, retained = false, done})
     done?.();
     return result;
   });
-  return html`<form class="stack" onSubmit=${(event) => {
+  return html`<form class="stack" onInput=${() => work.busy || work.clear()} onSubmit=${(event) => {
     event.preventDefault();
     work.run();
   }}>
@@ -25,7 +26,7 @@ export function PublishForm({topic = '', original = {}, retained = false, done})
     <${Field} label=${t('common.payload')} hint=${encoding === 'base64' && 'Base64'}><textarea required=${retained} value=${message.payload} spellcheck=${false} onInput=${(event) => set({payload: event.target.value})} /><//>
     <div class="row">
       <${Field} label="QoS"><select value=${message.qos} onChange=${(event) => set({qos: Number(event.target.value)})}>${[0, 1, 2].map((level) => html`<option value=${level}>${level}</option>`)}</select><//>
-      <${Field} label=${t('publish.expiresAfterSeconds')}><input type="number" min="1" value=${message.expirySeconds} placeholder=${t('publish.never')} onInput=${(event) => set({expirySeconds: event.target.value})} /><//>
+      <${Duration} label=${t('publish.expiresAfter')} placeholder=${t('publish.never')} set=${(expirySeconds) => set({expirySeconds})} />
     </div>
     ${!retained && html`<label class="check"><input type="checkbox" checked=${message.retain} onChange=${(event) => set({retain: event.target.checked})} />${t('publish.retainDeliverFuture')}</label>`}
     <${PropertyFields} properties=${message.properties} initial=${properties} set=${(changed) => set({properties: changed})} />

@@ -1,10 +1,11 @@
 // Retained messages: find the stale one, read it, replace it, delete it.
 import {html} from '../common/page.js';
 import {useState} from '../lib/hooks.js';
-import {ask, useAnswer, withQuery} from '../common/api.js';
+import {useAnswer, withQuery} from '../common/api.js';
 import {bytes, t} from '../i18n/text.js';
-import {Answered, Badge, Card, Dialog, Failure, Field, Missing, Notice, Said, Table, Time, Title, useWork} from '../common/parts.js';
-import {TopicName, useLimit} from '../common/controls.js';
+import {Answered, Badge, Card, Dialog, Field, Notice, Said, Table, Time, Title} from '../common/parts.js';
+import {Duration, TopicName, useLimit} from '../common/controls.js';
+import {RemovalDialog, target} from '../common/removal.js';
 import {Search} from '../common/search.js';
 import {Payload} from './payload.js';
 import {PublishForm} from './publish.js';
@@ -15,7 +16,7 @@ const PER_PAGE = 100;
 const TOTAL_SECONDS = 5;
 const PAYLOAD_BYTES = 160;
 const WHOLE_BYTES = 65_536;
-const OLD_SECONDS = {day: 86_400, week: 7 * 86_400, month: 30 * 86_400};
+const OLD_SECONDS = 30 * 86_400;
 
 function age(message) {
   return message.publishedAt ? Date.now() - new Date(message.publishedAt).getTime() : 0;
@@ -27,28 +28,8 @@ export function isReserved(topic) {
 }
 
 export function DeleteRetained({selection, close, done}) {
-  const look = useAnswer(withQuery('retained', {...selection, dryRun: 'true'}), 0, 'DELETE');
-  const work = useWork(async () => {
-    let deleted = 0;
-    let result;
-    do { // one request deletes a bounded number
-      result = await ask(withQuery('retained', selection), {method: 'DELETE'});
-      deleted += result.deleted;
-    } while (result.more && result.deleted > 0);
-    done();
-    return {...result, deleted, rejected: result.selected - result.deleted};
-  });
-  return html`<${Dialog} title=${t('retained.deleteRetainedMessages')} close=${close}>
-    ${work.result ? html`<${Notice} kind="good" live title=${t('retained.deletedMessages', {n: work.result.deleted})} />
-      ${work.result.rejected > 0 && html`<${Notice} kind="warning" live title=${t('retained.notDeleted', {n: work.result.rejected})} />`}
-      <${Missing} missing=${work.result.missing} /><button class="main" onClick=${close}>${t('common.close')}</button>` : html`
-      <p>${t('retained.newSubscribersNo')}</p>
-      <${Answered} from=${look}>${(found) => html`<b>${found.more && t('common.moreThanMatch', {n: found.selected})} ${t('retained.deletesMessages', {n: found.selected})}</b>
-        <pre tabindex="0">${found.topics.slice(0, 20).map((topic) => html`<div><${Said} text=${topic} max=${80} /></div>`)}${found.selected > 20 && html`<div>${t('common.more', {n: found.selected - 20})}</div>`}</pre>`}<//>
-      ${work.failure && html`<${Failure} failure=${work.failure} />`}
-      <div class="actions"><button class="main danger" disabled=${work.busy || !look.answer?.selected} onClick=${() => work.run()}>${t('common.delete')}</button>
-        <button onClick=${close}>${t('common.cancel')}</button></div>`}
-  <//>`;
+  return html`<${RemovalDialog} title=${t('retained.deleteRetainedMessages')} confirm=${t('common.delete')} targets=${[target('DELETE', 'retained', selection)]}
+    examples=${(response) => response.topics} close=${close} done=${done}><p>${t('retained.newSubscribersNo')}</p><//>`;
 }
 
 function Whole({topic, close}) {
@@ -76,7 +57,7 @@ function Messages({messages, mayChange, open}) {
   const columns = [
     [t('common.topic'), (message) => html`<${TopicName} topic=${message.topic} />`],
     [t('common.payload'), (message) => html`${message.encoding === 'base64' && !message.sparkplug && !message.decoded?.text && html`<${Badge}>${'Base64'}<//> `}<${Payload} message=${message} />`, 'clipped'],
-    [t('common.published'), (message) => html`<span class=${age(message) > OLD_SECONDS.month * 1000 ? 'old' : ''}><${Time} at=${message.publishedAt} /></span>`, 'short'],
+    [t('common.published'), (message) => html`<span class=${age(message) > OLD_SECONDS * 1000 ? 'old' : ''}><${Time} at=${message.publishedAt} /></span>`, 'short'],
     [t('retained.size'), (message) => bytes(message.bytes), 'number'],
     ['', (message) => html`<div class="actions tight"><button class="small" onClick=${() => open({show: 'whole', topic: message.topic})}>${t('retained.show')}</button>
       ${mayChange && !isReserved(message.topic) && html`<button class="small" onClick=${() => open({show: 'set', topic: message.topic})}>${t('retained.replace')}</button>
@@ -98,17 +79,16 @@ export function Retained({parameters, mayChange}) {
   const [order, setOrder] = useState('oldest');
   const [older, setOlder] = useState('');
   const [opened, open] = useState(null);
-  const selection = {contains, filter, olderSeconds: OLD_SECONDS[older]};
+  const selection = {contains, filter, olderSeconds: older};
   const [limit, more] = useLimit(PER_PAGE, JSON.stringify([selection, order]));
   const found = useAnswer(withQuery('retained', {...selection, order, limit, payloadBytes: PAYLOAD_BYTES}));
   const close = () => open(null);
-  return html`<${Title} text=${t('common.retainedMessages')}><${ExportCsv} path="retained" list="messages" query=${{...selection, order: 'topic'}} paged />${mayChange && html`<button class="main" onClick=${() => open({show: 'set'})}>${t('retained.addRetainedMessage')}</button>`}<//>
+  return html`<${Title} text=${t('common.retainedMessages')}><${ExportCsv} path="retained" list="messages" query=${{...selection, order: 'topic', payloadBytes: WHOLE_BYTES}} paged />${mayChange && html`<button class="main" onClick=${() => open({show: 'set'})}>${t('retained.addRetainedMessage')}</button>`}<//>
     <${Card} className="retained">
       <form class="filters" role="search" onSubmit=${(event) => event.preventDefault()}>
         <${Field} label=${t('retained.topicContains')}><${Search} value=${contains} set=${setContains} /><//>
         <${Field} label=${t('common.topicFilter')}><input type="search" placeholder="home/#" value=${filter} onChange=${(event) => setFilter(event.target.value)} /><//>
-        <${Field} label=${t('retained.olderThan')}><select value=${older} onChange=${(event) => setOlder(event.target.value)}>
-          <option value="">${t('retained.anyTime')}</option><option value="day">${t('retained.day')}</option><option value="week">${t('retained.week')}</option><option value="month">${t('retained.month')}</option></select><//>
+        <${Duration} label=${t('retained.olderThan')} set=${setOlder} />
         <${Field} label=${t('retained.order')}><select value=${order} onChange=${(event) => setOrder(event.target.value)}>
           <option value="oldest">${t('retained.oldestFirst')}</option><option value="topic">${t('retained.byTopic')}</option></select><//>
       </form>

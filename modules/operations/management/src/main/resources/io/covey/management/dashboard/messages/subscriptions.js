@@ -6,6 +6,7 @@ import {Answered, Card, ClientLink, Field, Said, Table, Time, Title, address} fr
 import {State} from '../clients/clients.js';
 import {FilterForm, Tabs, useLimit} from '../common/controls.js';
 import {Search} from '../common/search.js';
+import {useGroupDrops} from './group-drops.js';
 import {ExportCsv} from '../common/csv.js';
 
 /**
@@ -72,9 +73,11 @@ export function Subscriptions(at) {
 export function SharedGroups(at) {
   const [limit, more] = useLimit(PER_PAGE, at.parameters.contains);
   const found = useAnswer(withQuery('subscriptions/groups', {contains: at.parameters.contains, limit}), GROUPS_SECONDS);
+  const dropsOf = useGroupDrops();
+  const dropped = [t('common.dropped'), (/** @type {Group} */ {share, filter}) => dropsOf(({group}) => group === `$share/${share}/${filter}`), 'number'];
   /** @param {{groups: Group[], total: number}} response */
   const show = ({groups, total}) => html`
-    <${Table} label=${t('subscriptions.groups')} rows=${groups} columns=${GROUP_COLUMNS} empty=${t('subscriptions.noGroups')} />
+    <${Table} label=${t('subscriptions.groups')} rows=${groups} columns=${[...GROUP_COLUMNS, dropped]} empty=${t('subscriptions.noGroups')} />
     ${total > groups.length && more}`;
   return html`<${Title} text=${t('common.subscriptions')}><${ExportCsv} path="subscriptions/groups" list="groups" query=${{contains: at.parameters.contains}} /><//>
     <${Tabs} current="groups" pages=${SUBSCRIPTION_TABS} />

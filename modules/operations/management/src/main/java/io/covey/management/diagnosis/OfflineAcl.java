@@ -1,0 +1,99 @@
+package io.covey.management.diagnosis;
+
+import io.covey.access.ClientIdentity;
+import io.covey.api.DiagnosisApi.EventDetails;
+import io.covey.api.DiagnosisApi.HistoryEvent;
+import io.covey.auth.AuthenticatorChain;
+import io.covey.config.AccessKeys;
+import io.covey.config.AuthKeys;
+import io.covey.config.Configuration;
+import io.covey.config.Key;
+import io.covey.config.ListenerKeys;
+import io.covey.connection.spi.IsolatedPermissions;
+import io.covey.connection.spi.Permissions;
+import io.covey.protocol.topic.Namespace;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the ACL for a client that is not connected, as the user of its last connection or else as its session's owner.
+ * It leaves the ACL unchecked wherever the result could depend on the client's credentials.
+ */
+final class OfflineAcl {
+    private final AuthenticatorChain chain;
+
+    private record LastContact(ClientIdentity identity, String listener) {}
+
+    OfflineAcl(AuthenticatorChain chain) {
+        this.chain = chain;
+    }
+
+    /** Adds the ACL's decisions to the facts, on the given event loop. The future never fails. */
+    Future<?> check(ClientDiagnostics facts, Context loop) {
+        String topic = facts.topic;
+        LastContact last = topic == null || facts.identity != null ? null : lastContact(facts);
+        Namespace namespace = Namespace.containing(facts.client);
+        if (topic == null
+                || last == null
+                || mayHaveSuppliedRules()
+                || (!namespace.isTenant() && Namespace.containing(topic).isTenant())) {
+            return Future.succeededFuture();
+        }
+        CompletableFuture<Boolean> isLoaded = new CompletableFuture<>();
+        chain.lookUp(last.identity).then(() -> isLoaded.complete(true), refused -> isLoaded.complete(false));
+        return Future.fromCompletionStage(isLoaded, loop).onSuccess(loaded -> {
+            if (loaded) {
+                Permissions acl = chain.access()
+                        .ofListener(last.listener)
+                        .simulate(chain.withStoredRules(last.identity), Permissions.ALL);
+                Permissions permissions = namespace.isTenant() ? new IsolatedPermissions(acl, namespace) : acl;
+                facts.publishForbidden = permissions.whyNotPublish(topic);
+                facts.subscribeForbidden = permissions.whyNotSubscribe(topic);
+                facts.receiveForbidden = permissions.whyNotReceive(topic);
+                facts.checkedAs = Objects.requireNonNullElse(last.identity.userName(), "");
+            }
+        });
+    }
+
+    private static @Nullable LastContact lastContact(ClientDiagnostics facts) {
+        EventDetails connected = facts.events.stream()
+                .map(HistoryEvent::details)
+                .filter(event -> event.event().equals("connected"))
+                .findFirst()
+                .orElse(null);
+        String owner = facts.session == null ? null : facts.session.session().user();
+        // An owner with a prefix is a certificate or an attribute, which the history does not have.
+        if (owner != null
+                && owner.startsWith("$")
+                && !Namespace.containing(owner).isTenant()) {
+            return null;
+        }
+        if (connected == null) {
+            return owner == null ? null : new LastContact(new ClientIdentity(facts.client, owner, "", Map.of()), "");
+        }
+        String user = connected.user().isEmpty() ? null : connected.user();
+        String host = connected.address().replaceFirst(":\\d+$", "").replaceAll("[\\[\\]]", "");
+        return new LastContact(new ClientIdentity(facts.client, user, host, Map.of()), connected.listener());
+    }
+
+    /** Returns whether a backend can supply rules when a client connects. */
+    private boolean mayHaveSuppliedRules() {
+        Configuration configuration = chain.configuration();
+        Stream<Key<?>> nodeWide = Stream.of(
+                AuthKeys.JWT_KEY_FILE,
+                AuthKeys.JWT_JWKS_URL,
+                AuthKeys.SQL_URL,
+                AuthKeys.HTTP_URL,
+                AuthKeys.PLUGINS,
+                AccessKeys.HTTP_URL);
+        Stream<Key<?>> ofListeners =
+                configuration.listeners().stream().map(listener -> ListenerKeys.AUTH_PLUGINS.named(listener.name()));
+        return Stream.concat(nodeWide, ofListeners)
+                .anyMatch(key -> !configuration.text(key).isEmpty());
+    }
+}

@@ -1,0 +1,73 @@
+// Shows whom a change of settings, ACL rules, roles or users would disconnect or deny, before it is made.
+import {html} from './page.js';
+import {write} from './change.js';
+import {t} from '../i18n/text.js';
+import {Missing, Notice, Said} from './parts.js';
+
+/**
+ * @typedef {{clientId: string, effect: string, detail: string}} AffectedClient
+ * @typedef {{disconnected: number, denied: number, droppedMessages: number, queues: number, examples: AffectedClient[],
+ *     complete: boolean, notEvaluated: string[], warnings: string[], failed: {node: string, error: string}[],
+ *     nodes: {node: string, changed: string[], restartRequired: string[]}[], missing: object}} ChangeEffect
+ */
+
+const INVALID = 400;
+const TIMEOUT_MILLIS = 30_000;
+
+/** @type {Record<string, (detail: string) => unknown>} */
+const EFFECTS = {
+  subscription: (detail) => t('effect.losesSubscription', {filter: html`<${Said} text=${detail} />`}),
+  publish: (detail) => t('effect.losesPublish', {topic: html`<${Said} text=${detail} />`}),
+  limit: (detail) => t('effect.exceedsLimit', {n: Number(detail)}),
+};
+
+/** @param {ChangeEffect} effect */
+function isHarmful(effect) {
+  return effect.disconnected + effect.denied + effect.droppedMessages + effect.notEvaluated.length > 0 || !effect.complete;
+}
+
+/** @param {{nodes: {node: string, changed?: string[], restartRequired: string[]}[]}} properties */
+export function ChangedKeys({nodes}) {
+  return nodes.map(({node, changed = [], restartRequired}) => html`
+    ${changed.length > 0 && html`<div class="small">${t('effect.changedKeys', {node, keys: changed.join(', ')})}</div>`}
+    ${restartRequired.length > 0 && html`<div class="small"><b>${t('effect.restartRequired', {node, keys: restartRequired.join(', ')})}</b></div>`}`);
+}
+
+/** @param {{effect: ChangeEffect}} properties */
+function Effect({effect}) {
+  const {disconnected, denied, droppedMessages, queues, examples, notEvaluated} = effect;
+  return html`${effect.nodes.length > 0 && html`<${Notice} live kind=${isHarmful(effect) ? 'warning' : 'info'}
+      title=${isHarmful(effect) ? t('effect.title') : t('effect.none')}>
+      ${disconnected > 0 && html`<div>${t('effect.disconnected', {n: disconnected})}</div>`}
+      ${denied > 0 && html`<div>${t('effect.denied', {n: denied})}</div>`}
+      ${droppedMessages > 0 && html`<div>${t('effect.dropped', {n: droppedMessages, queues})}</div>`}
+      ${!effect.complete && html`<div>${t('effect.incomplete')}</div>`}
+      ${notEvaluated.length > 0 && html`<div>${t('effect.notEvaluated', {keys: notEvaluated.join(', ')})}</div>`}
+      <${ChangedKeys} nodes=${effect.nodes} /><//>`}
+    ${examples.length > 0 && html`<pre tabindex="0">${examples.map((client) => html`
+      <div><${Said} text=${client.clientId} max=${60} />: ${EFFECTS[client.effect]?.(client.detail) ?? client.detail}</div>`)}</pre>`}
+    ${effect.warnings.map((warning) => html`<${Notice} kind="warning"><${Said} text=${warning} whole /><//>`)}
+    ${effect.failed.map(({node, error}) => html`<${Notice} kind="bad" title=${t('effect.rejected', {node})}>${error}<//>`)}
+    <${Missing} missing=${effect.missing} />`;
+}
+
+/**
+ * Finds the effect of a change. If the preview is unavailable, the user decides, because the change may be the repair.
+ *
+ * @param {object} change the body of POST /api/v1/preview
+ * @returns {Promise<import('./change.js').Review>}
+ */
+export async function effectOf(change) {
+  try {
+    /** @type {ChangeEffect} */
+    const effect = await write('POST', 'preview', change, {timeoutMillis: TIMEOUT_MILLIS});
+    // A change that no node accepts reports its errors itself.
+    return {asks: effect.nodes.length > 0 && isHarmful(effect), view: html`<${Effect} effect=${effect} />`};
+  } catch (failure) {
+    const {status, message} = /** @type {Error & {status?: number}} */ (failure);
+    if (status === INVALID) {
+      throw failure;
+    }
+    return {asks: true, view: html`<${Notice} live kind="warning" title=${t('effect.unknown')}>${message}<//>`};
+  }
+}

@@ -1,0 +1,393 @@
+package io.covey.it.dashboard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.covey.it.BesideOthers;
+import io.covey.it.ClusterProcesses;
+import io.covey.it.DashboardBrowser;
+import io.covey.it.ExternalTools;
+import io.covey.it.Mqtt;
+import io.covey.it.NodeProcess;
+import io.covey.it.Probe;
+import io.covey.it.Waiting;
+import io.covey.it.Wire;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.openqa.selenium.By;
+import org.openqa.selenium.WindowType;
+
+/** The dashboard's actions do what their dialogs have announced, and its pages show nothing that is stale. */
+@Timeout(120)
+@BesideOthers
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("integrations")
+class DashboardActionsTest {
+    private static final int LAST = Integer.MAX_VALUE;
+
+    /** Withholds the response to the next confirmed request until {@code releaseResponse()} is called. */
+    private static final String DELAY_NEXT_CONFIRMATION =
+            """
+            const original = window.fetch;
+            window.fetch = async (url, options) => {
+              if (!url.includes('confirm=')) {
+                return original(url, options);
+              }
+              window.fetch = original;
+              const response = await original(url, options);
+              await new Promise((resolve) => window.releaseResponse = resolve);
+              return response;
+            };
+            """;
+
+    /** Puts the next export into {@code window.exported} instead of a file. */
+    private static final String CAPTURE_EXPORT =
+            """
+            delete window.exported;
+            URL.createObjectURL = (blob) => blob.text().then((text) => window.exported = text);
+            HTMLAnchorElement.prototype.click = () => {};
+            """;
+
+    private static ClusterProcesses cluster;
+    private static NodeProcess node;
+    private static DashboardBrowser browser;
+
+    @BeforeAll
+    static void start() throws Exception {
+        ExternalTools.require("chromium", "chromedriver");
+        cluster = ClusterProcesses.start(
+                2,
+                List.of(
+                        "auth.allow-anonymous=true",
+                        "access.rules=allow all #",
+                        "listeners.acme.type=tcp",
+                        "listeners.acme.port=0",
+                        "listeners.acme.tenant=acme"));
+        node = cluster.node(0);
+        browser = DashboardBrowser.open(node, "en-US");
+    }
+
+    @AfterAll
+    static void stop() {
+        if (browser != null) {
+            browser.close();
+        }
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
+    @AfterEach
+    void noScriptFailed() {
+        assertThat(browser.complaints()).allMatch(each -> each.contains("Failed to load resource"));
+    }
+
+    private static JsonObject get(String path) {
+        return new JsonObject(node.get("/api/v1/" + path));
+    }
+
+    private static void publish(String topic, String payload, boolean retain) {
+        node.post(
+                "/api/v1/publish",
+                JsonObject.of("topic", topic, "payload", payload, "qos", 1, "retain", retain)
+                        .encode());
+    }
+
+    private static void submit() {
+        browser.find("dialog form button.main").click();
+    }
+
+    private static void closeAfter(String text) {
+        browser.awaitText(text);
+        browser.named("Close").click();
+    }
+
+    private static String export() throws InterruptedException {
+        browser.settled();
+        browser.driver.executeScript(CAPTURE_EXPORT);
+        browser.named("Export CSV").click();
+        Waiting.until("the file is written", () -> browser.driver.executeScript("return window.exported") != null);
+        return String.valueOf(browser.driver.executeScript("return window.exported"));
+    }
+
+    @Test
+    void aBulkDeletionSparesWhatHasStartedToMatchSinceItsPreview() throws Exception {
+        publish("old/1", "m", true);
+        publish("old/2", "m", true);
+        browser.go("retained?filter=old%2F%23");
+        browser.named("Delete all matching").click();
+        browser.awaitText("This deletes 2 retained messages");
+        Probe.elapse(20);
+        publish("old/2", "replaced", true);
+        publish("old/3", "new", true);
+        submit();
+        browser.awaitText("The preview had counted 2 retained messages");
+        closeAfter("Deleted 1 retained message");
+
+        assertThat(get("retained?filter=old/%23").encode())
+                .contains("old/2", "old/3")
+                .doesNotContain("old/1");
+    }
+
+    @Test
+    void anOutdatedPreviewOfSessionsDeletesNothingAndShowsTheNewNumbers() throws Exception {
+        try (Probe probe = cluster.probe(0, Mqtt.V5)) {
+            probe.accepted(probe.connect("grows").persistent())
+                    .subscribe("grows", 1)
+                    .disconnect();
+            Waiting.until("it is offline", () -> node.isAway(probe.id("grows")));
+            browser.go("clients?clientId=grows&state=offline");
+            browser.find("details.bulk summary").click();
+            browser.named("Delete session").click();
+            browser.awaitText("This affects 1 client, 0 messages");
+            publish("grows", "m", false);
+            submit();
+            browser.awaitText("The preview was outdated");
+            browser.awaitText("This affects 1 client, 1 message");
+            assertThat(get("clients?clientId=grows").getJsonArray("clients")).hasSize(1);
+
+            submit();
+            closeAfter("Done for 1 client, 1 message");
+            assertThat(get("clients?clientId=grows").getJsonArray("clients")).isEmpty();
+        }
+    }
+
+    @Test
+    void cancelStopsBeforeTheNextRequestAndReportsWhatWasDone() throws Exception {
+        try (Probe probe = cluster.probe(0, Mqtt.V5)) {
+            for (int i = 0; i < 3; i++) {
+                probe.accepted(probe.connect("spared" + i).persistent()).disconnect();
+            }
+            browser.go("clients?clientId=spared");
+            browser.awaitText("3 clients");
+            browser.find("thead input").click();
+            browser.named("Delete session").click();
+            browser.driver.executeScript(DELAY_NEXT_CONFIRMATION);
+            submit();
+            Waiting.until(
+                    "the first request is in flight",
+                    () -> Boolean.TRUE.equals(browser.driver.executeScript("return 'releaseResponse' in window")));
+            browser.named("Cancel").click();
+            browser.driver.executeScript("releaseResponse()");
+            browser.awaitText("You cancelled the action");
+            closeAfter("Done for 1 client");
+
+            assertThat(get("clients?clientId=spared").getJsonArray("clients")).hasSize(2);
+            assertThat(browser.driver.switchTo().activeElement().getText()).isEqualTo("Delete session");
+        }
+    }
+
+    @Test
+    void aFullGroupShowsItsDropsAndIsNotDeletedWithUncountedMessages() throws Exception {
+        node.put(
+                "/api/v1/groups/jobs",
+                "{\"filter\": \"jobs/#\", \"max-messages\": \"2\", \"overflow\": \"drop-oldest\"}");
+        Waiting.until("the group collects", () -> node.get("/api/v1/groups").contains("$share/jobs"));
+        publish("jobs/1", "m", false);
+        browser.go("declared");
+        browser.named("Delete").click();
+        browser.awaitText("This deletes 1 group, 1 message");
+        IntStream.range(0, 4).forEach(i -> publish("jobs/1", "m", false));
+        submit();
+        browser.awaitText("This deletes 1 group, 2 messages");
+        browser.named("Cancel").click();
+
+        assertThat(browser.find("tbody .badge.bad").getText()).isEqualTo("3");
+        browser.named("Delete").click();
+        submit();
+        closeAfter("Deleted 1 group, 2 messages");
+        browser.awaitText("No group is declared");
+    }
+
+    @Test
+    void delayedMessagesArePagedShownAndCancelled() throws Exception {
+        try (Probe probe = cluster.probe(0, Mqtt.V5)) {
+            Wire publisher = probe.client("timer");
+            for (int i = 0; i < 51; i++) {
+                publisher.publish("$delayed/" + (1_000 + i) + "/later/" + i, "payload " + i, 1);
+            }
+        }
+        browser.go("delayed?contains=later");
+        browser.named("Next page").click();
+        browser.awaitText("later/50");
+        browser.named("Show").click();
+        browser.awaitText("payload 50");
+        browser.find("dialog .card-head button").click();
+        browser.named("Cancel all matching").click();
+        submit();
+        closeAfter("Deleted 51 delayed messages");
+    }
+
+    @Test
+    void aTenantsDataIsCountedAndDeleted() {
+        publish("$tenants/acme/state", "m", true);
+        node.post("/api/v1/tenants/acme/suspend");
+        browser.go("tenants");
+        browser.named("Delete data").click();
+        browser.awaitText("1 retained message");
+        submit();
+        browser.find("dialog .notice.good");
+        browser.named("Close").click();
+
+        assertThat(get("retained?filter=$tenants/acme/%23").getJsonArray("messages"))
+                .isEmpty();
+    }
+
+    @Test
+    void addingReplacesNoRoleUserOrLongerBan() {
+        node.put("/api/v1/roles/meter", "{\"rules\": [\"allow publish first\"]}");
+        node.put("/api/v1/users/ann", "{\"password\": \"secret\", \"rules\": [\"allow publish first\"]}");
+        browser.go("users");
+        browser.named("Add a role").click();
+        browser.type("Name", "meter");
+        submit();
+        browser.awaitText("already exists");
+        browser.named("Cancel").click();
+        browser.named("Add a user").click();
+        browser.type("User", "ann");
+        browser.type("New password", "other");
+        submit();
+        browser.awaitText("already exists");
+        browser.named("Cancel").click();
+        assertThat(List.of(get("roles/meter").encode(), get("users/ann").encode()))
+                .allMatch(each -> each.contains("allow publish first"));
+
+        node.post("/api/v1/bans", "{\"type\": \"client\", \"value\": \"$tenants/acme/rogue\"}");
+        browser.go("bans");
+        browser.named("Add a ban").click();
+        browser.awaitText("the ban applies in all tenants");
+        browser.type("Value", "rogue");
+        browser.type("Tenant", "acme");
+        browser.type("Duration", "36");
+        submit();
+        browser.awaitText("already has a longer ban");
+        browser.find("input[name=replace]").click();
+        submit();
+        closeAfter("Applied on all nodes");
+        assertThat(get("bans").getJsonArray("bans").getJsonObject(0).getInstant("until"))
+                .isNotNull();
+    }
+
+    @Test
+    void aMaskedSecretIsNotSavedEmptyAndATestResultEndsWithItsValues() {
+        node.patch(
+                "/api/v1/configuration",
+                JsonObject.of(
+                                "bridges.up.address", "127.0.0.1:" + node.mqttPort(),
+                                "bridges.up.topics", "up/# out 1",
+                                "bridges.up.user-name", "edge",
+                                "bridges.up.password", "s3cret-word",
+                                "bridges.up.enabled", "false")
+                        .encode());
+        browser.go("configuration?search=bridges.up.password");
+        browser.find("button[aria-label='Change bridges.up.password']").click();
+        submit();
+        browser.find("dialog input:invalid");
+        browser.named("Cancel").click();
+        assertThat(node.get("/api/v1/export")).contains("s3cret-word");
+
+        browser.named("Reload the files").click();
+        browser.awaitText("No client would be disconnected");
+        submit();
+        closeAfter("Applied on all nodes");
+
+        browser.go("sinks");
+        browser.named("Add a sink").click();
+        browser.type("Name", "copy");
+        browser.find("dialog option[value=republish]").click();
+        browser.type("Topics", "source/#");
+        browser.type("Target topic", "first");
+        browser.named("Test connection").click();
+        browser.awaitText("The test passed");
+        browser.type("Target topic", "second");
+        assertThat(browser.text()).doesNotContain("The test passed");
+        browser.named("Cancel").click();
+    }
+
+    @Test
+    void aDenyingRuleIsConfirmedFirstAndDiagnosedForAnOfflineClient() throws Exception {
+        try (Probe probe = cluster.probe(0, Mqtt.V5)) {
+            Wire reader = probe.accepted(probe.connect("reader").persistent()).subscribe("secret/a", 1);
+            browser.go("acl");
+            browser.named("Edit rules").click();
+            browser.type("Rules", "deny all secret/#\nallow all #");
+            submit();
+            browser.awaitText("1 client would be denied");
+            assertThat(get("acl").encode()).doesNotContain("secret");
+            browser.named("Apply the change").click();
+            closeAfter("Applied on all nodes");
+
+            reader.disconnect();
+            Waiting.until("it is offline", () -> node.isAway(probe.id("reader")));
+            browser.go("client?id=" + probe.id("reader"));
+            browser.awaitText("Session owner");
+            browser.type("Expected topic", "secret/a");
+            browser.named("Diagnose").click();
+            browser.awaitText("is subscribed, but the ACL denies it messages on secret/a");
+        }
+    }
+
+    @Test
+    void anExportIsWholeOrSaysWhatItLacks() throws Exception {
+        String users = IntStream.range(0, 4_111)
+                .mapToObj(i -> "bulk" + i + "," + "0".repeat(64) + "\n")
+                .collect(Collectors.joining("", "user_id,password_hash\n", ""));
+        node.post("/api/v1/users/import", JsonObject.of("passwordFile", users).encode());
+        browser.go("users");
+        assertThat(export().lines().filter(line -> line.startsWith("\"bulk"))).hasSize(4_111);
+
+        publish("large/whole", "w".repeat(2_000), true);
+        publish("large/cut", "c".repeat(70_000), true);
+        browser.go("overview");
+        browser.go("retained?filter=large%2F%23");
+        browser.awaitText("large/cut");
+        assertThat(export()).contains("w".repeat(2_000));
+        browser.awaitText("1 payload is cut at 64 KiB");
+        browser.find("dialog .card-head button").click();
+    }
+
+    @Test
+    @Order(1) // other tests cause findings
+    void aRefusedClientDoesNotHideTheVerdict() throws Exception {
+        try (Probe probe = cluster.probe(0, Mqtt.V5)) {
+            node.post("/api/v1/bans", "{\"type\": \"client\", \"value\": \"" + probe.id("refused") + "\"}");
+            probe.send(probe.connect("refused")).connectRefused(0x8A);
+        }
+        browser.go("overview");
+        browser.find(".findings");
+        browser.awaitText("Cluster healthy");
+        node.delete("/api/v1/bans?type=client&value="
+                + get("bans").getJsonArray("bans").getJsonObject(0).getString("value"));
+    }
+
+    @Test
+    @Order(LAST) // kills the node
+    void nothingLooksAliveAfterTheNodeHasDied() throws Exception {
+        browser.go("overview");
+        browser.find(".badge.good");
+        String overview = browser.driver.getWindowHandle();
+        browser.driver.switchTo().newWindow(WindowType.WINDOW);
+        browser.go("messages");
+        browser.type("Topic filter", "silent");
+        browser.named("Subscribe").click();
+        browser.awaitText("Waiting for messages");
+
+        node.kill();
+        browser.awaitText("The subscription has ended");
+        assertThat(browser.text()).doesNotContain("Waiting for messages");
+        browser.driver.switchTo().window(overview);
+        browser.awaitText("The health of the cluster is unknown");
+        assertThat(browser.text()).contains("may be out of date").doesNotContain("healthy");
+        assertThat(browser.driver.findElements(By.cssSelector(".good"))).isEmpty();
+    }
+}
