@@ -3,6 +3,7 @@ import {html} from '../common/page.js';
 import {useAnswer} from '../common/api.js';
 import {bytes, duration, number, percent, t} from '../i18n/text.js';
 import {Answered, Badge, Card, Notice, Said, Title, address} from '../common/parts.js';
+import {PendingRestarts} from '../common/effect.js';
 import {Facts} from '../common/controls.js';
 import {ListenerCards} from './listeners.js';
 import {MemoryCard} from './memory.js';
@@ -29,7 +30,7 @@ function usage(used, max) {
 
 /** @param {{node: Node}} properties */
 function Details({node}) {
-  return html`<div class="cards">
+  return html`<${PendingRestarts} nodes=${[node]} /><div class="cards">
     <${Card} title=${t('node.process')}><${Facts} facts=${[
       [t('overview.version'), `${node.version} (${node.commit})`],
       [t('overview.zone'), node.zone],

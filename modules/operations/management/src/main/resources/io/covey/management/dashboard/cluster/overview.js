@@ -6,6 +6,7 @@ import {bytes, duration, naturally, number, percent, t} from '../i18n/text.js';
 import {Answered, Badge, Card, Failure, Notice, Said, Table, Title, address} from '../common/parts.js';
 import {FindingList} from './finding-list.js';
 import {REFUSALS_MAX, findings} from './findings.js';
+import {PendingRestarts} from '../common/effect.js';
 import {Plot} from '../common/plot.js';
 import {useHistory} from './history.js';
 import {KINDS} from './memory.js';
@@ -124,6 +125,7 @@ export function Overview({mayChange}) {
       </div>
       <${Nodes} nodes=${nodes.failure ? answer.nodes.map((node) => ({...node, state: 'unknown'})) : answer.nodes} mayChange=${mayChange} />
       <${Findings} nodes=${answer} isStale=${Boolean(nodes.failure)} />
+      <${PendingRestarts} nodes=${answer.nodes} />
       <${Plots} />
       <${Plugins} nodes=${answer.nodes} />`}<//>`;
 }

@@ -33,6 +33,12 @@ export function ChangedKeys({nodes}) {
     ${restartRequired.length > 0 && html`<div class="small"><b>${t('effect.restartRequired', {node, keys: restartRequired.join(', ')})}</b></div>`}`);
 }
 
+/** @param {{nodes: {name: string, restartRequired?: string[]}[]}} properties those of GET /api/v1/nodes */
+export function PendingRestarts({nodes}) {
+  const pending = nodes.flatMap(({name, restartRequired}) => restartRequired?.length ? [{node: name, restartRequired}] : []);
+  return pending.length > 0 && html`<${Notice} kind="warning" title=${t('effect.pendingRestarts')}><${ChangedKeys} nodes=${pending} /><//>`;
+}
+
 /** @param {{effect: ChangeEffect}} properties */
 function Effect({effect}) {
   const {disconnected, denied, droppedMessages, queues, examples, notEvaluated} = effect;

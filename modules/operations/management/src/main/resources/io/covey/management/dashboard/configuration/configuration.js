@@ -5,7 +5,7 @@ import {ask, useAnswer, withQuery} from '../common/api.js';
 import {bytes, exactDuration, language, source, t} from '../i18n/text.js';
 import {Answered, Badge, Card, Field, Prose, Said, Table, Title, address} from '../common/parts.js';
 import {Change, ChangeDialog} from '../common/change.js';
-import {ChangedKeys, effectOf} from '../common/effect.js';
+import {ChangedKeys, PendingRestarts, effectOf} from '../common/effect.js';
 import chineseSettings from '../i18n/chinese-settings.js';
 
 const RELOAD_MILLIS = 60_000;
@@ -123,7 +123,12 @@ export function Configuration({me, mayChange, parameters}) {
   const wanted = (setting) => `${setting.key} ${setting.meaning} ${meaning(setting)}`.toLowerCase().includes(part.toLowerCase());
   const matching = grouped(found.answer?.settings.filter(wanted) ?? []);
   const chosen = matching.find(([id]) => id === parameters.section);
-  return html`<${Title} text=${t('common.configuration')}>${mayChange && html`<${Reload} done=${found.reload} />`}<//>
+  function reloaded() {
+    found.reload();
+    nodes.reload();
+  }
+  return html`<${Title} text=${t('common.configuration')}>${mayChange && html`<${Reload} done=${reloaded} />`}<//>
+    <${PendingRestarts} nodes=${nodes.answer?.nodes ?? []} />
     <${Card}>
       <form class="filters" role="search" onSubmit=${(event) => event.preventDefault()}>
         <${Field} label=${t('configuration.search')}><input type="search" value=${part} placeholder="mqtt.queue" onInput=${(event) => setPart(event.target.value)} /><//>

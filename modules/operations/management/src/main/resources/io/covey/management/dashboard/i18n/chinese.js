@@ -1289,6 +1289,7 @@ const messages = {
   'effect.unknown': '无法预览此更改的影响',
   'effect.checking': '正在检查对客户端的影响…',
   'effect.apply': '应用更改',
+  'effect.pendingRestarts': '配置文件的部分更改需要重启后生效',
   'removal.clients': '{n} 个客户端',
   'removal.sessions': '{n} 个会话',
   'removal.messages': '{n} 条消息',

@@ -1290,6 +1290,7 @@ const messages = {
   'effect.unknown': 'The effect of this change could not be previewed',
   'effect.checking': 'Checking the effect on clients…',
   'effect.apply': 'Apply the change',
+  'effect.pendingRestarts': 'Some changes of the configuration file wait for a restart',
   'removal.clients': '{n} {n|client|clients}',
   'removal.sessions': '{n} {n|session|sessions}',
   'removal.messages': '{n} {n|message|messages}',
