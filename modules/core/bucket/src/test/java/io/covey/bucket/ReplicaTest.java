@@ -224,7 +224,8 @@ class ReplicaTest {
         model.begin(batch.timeMillis());
         batch.commands().stream()
                 .filter(command -> !(command instanceof Command.SharedBase || command instanceof MaintenanceCommand))
-                .filter(command -> !(command instanceof Command.PrepareSession))
+                .filter(command ->
+                        !(command instanceof Command.PrepareSession || command instanceof Command.BindSession))
                 .forEach(model::apply);
     }
 

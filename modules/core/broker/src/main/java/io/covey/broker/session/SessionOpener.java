@@ -271,6 +271,10 @@ public final class SessionOpener {
             closeAsRevoked(revocation.isEmpty() ? step.why() : revocation);
         } else if (!step.permissions().namespace().equals(permissions.namespace())) { // [tenant isolation]
             closeAsRevoked("the user's tenant has changed");
+        } else if (sessionUser != null
+                && !sessionUser.equals(step.sessionUser())
+                && !step.credential().aliases().contains(sessionUser)) {
+            closeAsRevoked("the attribute auth.session-owner of the user has changed");
         } else {
             credential = step.credential();
             permissions = step.permissions();

@@ -33,6 +33,9 @@ public final class SharedMemberships {
     /** How often a member that has joined during a rolling upgrade checks whether groups have owners yet. */
     private static final int CLAIM_POLL_MICROS = 1_000_000;
 
+    /** How often a client asks a group without an owner, while it waits for such a member. */
+    private static final int OWNER_CHECKS_MAX = 5;
+
     private final GroupMember connection;
     private final GroupCommands groups;
     private final GroupConsumers shard;
@@ -124,6 +127,10 @@ public final class SharedMemberships {
      * messages until the join is rejected.
      */
     public void checkOwner(Subscription subscription, Consumer<Boolean> admitted) {
+        checkOwner(subscription, OWNER_CHECKS_MAX, admitted);
+    }
+
+    private void checkOwner(Subscription subscription, int checksLeft, Consumer<Boolean> admitted) {
         String filter = subscription.filter();
         groups.submit(
                 filter,
@@ -132,7 +139,17 @@ public final class SharedMemberships {
                         connection.clientId(),
                         connection.session().incarnation(),
                         connection.claim(subscription)),
-                result -> admitted.accept(!reportIfForeign(filter, result)));
+                result -> {
+                    if (!(result instanceof Result.Fenced)) {
+                        admitted.accept(!reportIfForeign(filter, result));
+                    } else if (checksLeft > 1 && connection.session().isOpen()) {
+                        shard.loop.schedule(
+                                CLAIM_POLL_MICROS, () -> checkOwner(subscription, checksLeft - 1, admitted));
+                    } else {
+                        connection.reportForeignGroup(filter);
+                        admitted.accept(false);
+                    }
+                });
     }
 
     private boolean reportIfForeign(String filter, Result result) {

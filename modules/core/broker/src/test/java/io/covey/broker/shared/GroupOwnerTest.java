@@ -230,13 +230,36 @@ class GroupOwnerTest {
         cluster.atFormat(FormatVersion.OWNERS);
         deniedUsers.add("auditor");
 
-        connect("auditor-1", true);
         assertThat(join(connect("reader-1", false), QoS.AT_LEAST_ONCE)).isEqualTo(ReasonCode.NOT_AUTHORIZED);
+        connect("auditor-1", true);
+        TestClient reader = connect("reader-2", false);
+        reader.subscribe(GROUP, QoS.AT_LEAST_ONCE);
+        pass(5_000);
+        assertThat(reader.all(SubAck.class))
+                .singleElement()
+                .extracting(SubAck::reasons)
+                .isEqualTo(List.of(ReasonCode.NOT_AUTHORIZED));
         TestClient worker = connect("worker-0", true);
         pass(2_000);
 
         assertThat(worker.payloads()).containsExactly("job");
         assertThat(join(connect("colleague-1", false), QoS.AT_LEAST_ONCE)).isEqualTo(ReasonCode.GRANTED_QOS_1);
+    }
+
+    @Test
+    void aWorkerThatSubscribesDuringTheUpgradeWaitsForTheOwner() {
+        cluster.atFormat(FormatVersion.OWNERS - 1);
+        join(connect("worker-1", false), QoS.AT_LEAST_ONCE);
+        cluster.atFormat(FormatVersion.OWNERS);
+
+        TestClient worker = connect("worker-2", false);
+        worker.subscribe(GROUP, QoS.AT_LEAST_ONCE);
+        pass(2_500);
+
+        assertThat(worker.all(SubAck.class))
+                .singleElement()
+                .extracting(SubAck::reasons)
+                .isEqualTo(List.of(ReasonCode.GRANTED_QOS_1));
     }
 
     @Test

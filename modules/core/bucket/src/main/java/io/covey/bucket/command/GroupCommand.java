@@ -175,8 +175,9 @@ public sealed interface GroupCommand extends Command.SharedBase {
     }
 
     /**
-     * Tests whether a group's owner permits a {@link SharedCommand.Join}. Returns {@link Result.Done} or
-     * {@link Result.BoundToOtherUser}. It is no query, because all replicas cache that result for a retry.
+     * Tests whether a group's owner permits a {@link SharedCommand.Join}. Returns {@link Result.Done},
+     * {@link Result.BoundToOtherUser}, or {@link Result.Fenced} while the group waits for its owner. It is no query, because
+     * all replicas cache the result for a retry.
      */
     record CheckClaim(String filter, String clientId, long incarnation, GroupClaim claim) implements GroupCommand {
         @Override

@@ -111,6 +111,11 @@ final class Group implements GroupHome {
         }
     }
 
+    /** Returns whether the group has no owner, but a connected member, which claims it right after the upgrade. */
+    boolean awaitsOwner() {
+        return owners.isEmpty() && members.values().stream().anyMatch(Membership::isConnected);
+    }
+
     void setOwners(List<String> principals) {
         context.memory().add(GroupClaim.bytesOf(principals) - GroupClaim.bytesOf(owners));
         owners = principals;

@@ -187,11 +187,13 @@ public final class Groups {
         return isDeletingParts(group) ? EmptyResults.FENCED : EmptyResults.DONE;
     }
 
+    /** Returns {@link Result.Fenced} if the group may be about to get an owner. */
     Result check(GroupCommand.CheckClaim check) {
         Group group = homes.get(check.filter());
-        return group == null || group.admits(check.clientId(), check.incarnation(), check.claim())
-                ? EmptyResults.DONE
-                : new Result.BoundToOtherUser();
+        if (group == null || group.admits(check.clientId(), check.incarnation(), check.claim())) {
+            return EmptyResults.DONE;
+        }
+        return group.awaitsOwner() ? EmptyResults.FENCED : new Result.BoundToOtherUser();
     }
 
     boolean isDeletingParts(Group group) {

@@ -9,7 +9,7 @@ import io.covey.testkit.check.History;
 import io.covey.testkit.client.SimulatedTenants;
 
 /** Allows everything, except that a client receives nothing while the run has revoked its read right. */
-record RevocablePermissions(History history, String clientId) implements Permissions {
+record RevocablePermissions(History history, String clientId, boolean hasGroupRule) implements Permissions {
     @Override
     public boolean mayPublish(String topic, QoS qos, boolean retain) {
         return true;
@@ -25,14 +25,18 @@ record RevocablePermissions(History history, String clientId) implements Permiss
         return history.mayRead(clientId);
     }
 
-    /** Makes each SUBSCRIBE check the group's owner first. All simulated clients are the same user. */
+    /** Without a rule, each SUBSCRIBE checks the group's owner first. All simulated clients are the same user. */
     @Override
     public boolean mayJoinForeign(String group, QoS qos) {
-        return false;
+        return hasGroupRule;
     }
 
-    /** Returns a client's permissions. Only group members get an ACL, so that the path without one is covered too. */
-    static Permissions of(History history, Connect connect) {
+    /**
+     * Returns a client's permissions. Only group members get an ACL, so that the path without one is covered too.
+     *
+     * @param isUpgraded whether groups from before their owners exist, whose new workers need a rule as an upgrade step
+     */
+    static Permissions of(History history, Connect connect, boolean isUpgraded) {
         String clientId = connect.clientId();
         if (connect.userName() != null) {
             return new IsolatedPermissions(
@@ -41,6 +45,6 @@ record RevocablePermissions(History history, String clientId) implements Permiss
                             ? Namespace.ALL
                             : Namespace.of(connect.userName()));
         }
-        return history.isGroupMember(clientId) ? new RevocablePermissions(history, clientId) : ALL;
+        return history.isGroupMember(clientId) ? new RevocablePermissions(history, clientId, isUpgraded) : ALL;
     }
 }

@@ -220,8 +220,8 @@ public final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient
                 shard -> new SimulatedGateway(
                         events, network, grid, member, process, this::clusterMillis, bugInjector, calls, spill),
                 link(process),
-                (connect, address, answer) ->
-                        answer.accept(AuthenticationStep.success(RevocablePermissions.of(history, connect))),
+                (connect, address, answer) -> answer.accept(AuthenticationStep.success(RevocablePermissions.of(
+                        history, connect, grid.releases().startsBefore(FormatVersion.OWNERS)))),
                 new TracedEvents(what -> trace(process.host(), what)),
                 lifecycle(member, process));
         addOns.put(node, addOn.attach(node));

@@ -145,4 +145,9 @@ public final class SimulatedReleases {
                     + " has a bucket in a format that the release of another host cannot read");
         }
     }
+
+    /** Returns whether the cluster has started at an older format version than this. */
+    boolean startsBefore(int version) {
+        return initialVersion < version;
+    }
 }
