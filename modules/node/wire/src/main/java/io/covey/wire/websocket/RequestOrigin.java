@@ -28,7 +28,8 @@ enum RequestOrigin {
         String origin = headers.get(HttpHeaderNames.ORIGIN, "").toLowerCase(Locale.ROOT);
         Matcher page = OF_PAGE.matcher(origin);
         if (!page.matches()) {
-            return origin.equals("null") ? FOREIGN_PAGE : PROGRAM; // any site can get null, with a sandboxed frame
+            // Any site can get null, with a sandboxed frame. Some browsers send file:// for a local page.
+            return origin.equals("null") || (!origin.isEmpty() && isFromBrowser(headers)) ? FOREIGN_PAGE : PROGRAM;
         }
         boolean isSecure = page.group(1).equals("https");
         String authority = page.group(2);

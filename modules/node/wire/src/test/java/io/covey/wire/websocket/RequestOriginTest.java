@@ -33,6 +33,7 @@ class RequestOriginTest {
             localhost:8083,  http://localhost,                          true,  FOREIGN_PAGE
             mq.example,      https://mq.example.other.example,          true,  FOREIGN_PAGE
             localhost:8083,  null,                                      false, FOREIGN_PAGE
+            localhost:8083,  file://,                                   true,  FOREIGN_PAGE
             """)
     void classifies(String host, String origin, boolean isBrowser, RequestOrigin expected) {
         HttpHeaders headers = new DefaultHttpHeaders().set("Host", host).set("Origin", origin);
