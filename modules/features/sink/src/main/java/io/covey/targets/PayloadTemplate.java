@@ -1,5 +1,6 @@
 package io.covey.targets;
 
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.covey.rules.Template;
 import java.io.ByteArrayOutputStream;
 import java.util.function.Function;
@@ -13,27 +14,22 @@ public final class PayloadTemplate {
     private final Template template;
     private final @Nullable JsonTemplate json;
 
-    /** @throws IllegalArgumentException if the template resembles JSON but is not; the message says what is expected */
+    /** Whether the template only resembles JSON, such as {@code {"t": ${seconds}000}}. Its values cannot end or start a string. */
+    private final boolean escapes;
+
     public PayloadTemplate(Template template) {
         this.template = template;
-        this.json = template.isConstant() ? null : asJson(template);
+        String text = template.toString().stripLeading();
+        boolean startsLikeJson = !template.isConstant() && (text.startsWith("{") || text.startsWith("["));
+        this.json = startsLikeJson ? asJson(template) : null;
+        this.escapes = startsLikeJson && text.contains("\"");
     }
 
     private static @Nullable JsonTemplate asJson(Template template) {
-        String text = template.toString().stripLeading();
-        if (!text.startsWith("{") && !text.startsWith("[")) {
-            return null;
-        }
         try {
             return new JsonTemplate(template);
         } catch (IllegalArgumentException notJson) {
-            if (!text.contains("\"")) {
-                return null; // such as [${level}] ${text}
-            }
-            throw new IllegalArgumentException(
-                    notJson.getMessage() + ", because it starts with { or [; build any other text in the rule, and"
-                            + " use only its placeholder here",
-                    notJson);
+            return null;
         }
     }
 
@@ -50,9 +46,13 @@ public final class PayloadTemplate {
         for (Template.Part part : template.parts()) {
             out.writeBytes(TextTemplate.bytesOf(
                     part instanceof Template.Placeholder placeholder
-                            ? values.apply(placeholder)
+                            ? escaped(values.apply(placeholder))
                             : ((Template.Literal) part).text()));
         }
         return out.toByteArray();
+    }
+
+    private @Nullable Object escaped(@Nullable Object value) {
+        return escapes ? JsonStringEncoder.getInstance().quoteAsUTF8(Template.textOf(value)) : value;
     }
 }

@@ -115,17 +115,21 @@ class RepublishTemplatesTest {
     }
 
     @Test
+    void aValueAddsNoFieldToATemplateThatOnlyResemblesJson() {
+        assertThat(payload("{\"t\":${v}000}", "17")).isEqualTo("{\"t\":17000}");
+        assertThat(payload("{\"t\":${v}000}", "1,\"x\":1")).isEqualTo("{\"t\":1,\\\"x\\\":1000}");
+    }
+
+    @Test
     void textThatIsNotJsonIsNotEscaped() {
         assertThat(payload("${v}", "\"")).isEqualTo("\"");
         assertThat(payload("[${v}] ${v}", "\"")).isEqualTo("[\"] \"");
     }
 
     @Test
-    void rejectsAPayloadThatOnlyResemblesJsonAndLevelsOutsideATopic() {
+    void rejectsLevelsOutsideATopic() {
         String sink = "topics=a;type=republish;topic=b;payload=";
 
-        assertThatThrownBy(() -> SinkSettingsTest.read("s", sink + "{\"t\":1${payload}}"))
-                .hasMessageContainingAll("sinks.s.payload", "expected JSON with placeholders");
         assertThatThrownBy(() -> SinkSettingsTest.read("s", sink + "${topic/#}"))
                 .hasMessageContaining("expected }");
     }
