@@ -201,12 +201,7 @@ final class SinkReader {
     }
 
     private PayloadTemplate payload(Rule rule) {
-        Template template = template(SinkKeys.PAYLOAD, Template::parse, rule);
-        try {
-            return new PayloadTemplate(template);
-        } catch (IllegalArgumentException notJson) {
-            throw notAllowed(SinkKeys.PAYLOAD, String.valueOf(notJson.getMessage()));
-        }
+        return new PayloadTemplate(template(SinkKeys.PAYLOAD, Template::parse, rule));
     }
 
     private Template template(Key<String> key, Function<String, Template> parser, Rule rule) {

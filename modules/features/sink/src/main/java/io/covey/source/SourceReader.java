@@ -190,12 +190,7 @@ final class SourceReader {
     }
 
     private PayloadTemplate payload(Rule rule) {
-        Template template = template(SourceKeys.PAYLOAD, Template::parse, rule);
-        try {
-            return new PayloadTemplate(template);
-        } catch (IllegalArgumentException notJson) {
-            throw notAllowed(SourceKeys.PAYLOAD, String.valueOf(notJson.getMessage()));
-        }
+        return new PayloadTemplate(template(SourceKeys.PAYLOAD, Template::parse, rule));
     }
 
     private Template template(Key<String> key, Function<String, Template> parser, Rule rule) {

@@ -29,7 +29,7 @@ public final class SettingMask {
         PROPERTIES("properties", text -> namedValues(text, '=')),
         /** Some services take a token as the user name. */
         TEXT("body|payload|user-name", SettingMask::whole),
-        SQL("statement|(.*-)?query", text -> SQL_STRING.matcher(text).replaceAll("'" + MASK + "'")),
+        SQL("sql|statement|(.*-)?query", text -> SQL_STRING.matcher(text).replaceAll("'" + MASK + "'")),
         OTHER(".*", text -> inUrls(text, UrlSecrets::credentialsOf));
 
         // Patterns and these functions are immutable.

@@ -8,6 +8,7 @@ import io.covey.api.SinksApi.SinkQueue;
 import io.covey.api.SinksApi.SinkSummary;
 import io.covey.api.health.HealthFinding;
 import io.covey.api.verdict.ComponentFindings;
+import io.covey.management.access.AccessGuard;
 import io.covey.management.admin.OverrideRoutes;
 import io.covey.management.audit.AuditLog;
 import io.covey.management.http.ApiException;
@@ -109,7 +110,7 @@ public final class SinkRoutes implements Routes, FindingSource {
         query(reply, null, all -> {
             Map<String, List<SinkReport>> reports = all.byName();
             List<SinkSummary> configured = reports.values().stream()
-                    .map(each -> SinkViews.merge(each, all.nodes()))
+                    .map(each -> SinkViews.merge(each, all.nodes(), AccessGuard.mayOperate(reply.context())))
                     .toList();
             List<SinkQueue> removed = new ArrayList<>();
             new TreeMap<>(sinks.orphans()).forEach((name, backlog) -> {
@@ -128,7 +129,8 @@ public final class SinkRoutes implements Routes, FindingSource {
             if (reports == null) {
                 reply.error(NOT_FOUND, "no responding node has a sink named '" + name + "'");
             } else {
-                reply.send(SinkViews.detail(reports, all.nodes(), all.missing()));
+                reply.send(
+                        SinkViews.detail(reports, all.nodes(), all.missing(), AccessGuard.mayOperate(reply.context())));
             }
         });
     }
@@ -163,7 +165,7 @@ public final class SinkRoutes implements Routes, FindingSource {
             NodeReports<SinkReport> all = NodeReports.of(
                     result, roster, Reports::sinks, report -> report.backlog().name());
             done.complete(all.byName().values().stream()
-                    .map(each -> SinkViews.merge(each, all.nodes()))
+                    .map(each -> SinkViews.merge(each, all.nodes(), false))
                     .flatMap(each -> ComponentFindings.of(each).stream())
                     .toList());
         }));

@@ -11,6 +11,7 @@ import io.covey.api.SinksApi.SinkQueue;
 import io.covey.api.SinksApi.SinkSummary;
 import io.covey.api.binding.OmitIfNull;
 import io.covey.management.query.ClusterTime;
+import io.covey.redaction.SettingMask;
 import io.covey.sink.SinkStatus;
 import java.util.Collections;
 import java.util.Comparator;
@@ -104,7 +105,7 @@ final class SinkViews {
      * @param reports at least one
      * @param nodes the names of all nodes that responded
      */
-    static SinkSummary merge(List<SinkReport> reports, List<String> nodes) {
+    static SinkSummary merge(List<SinkReport> reports, List<String> nodes, boolean showsSecrets) {
         SinkReport largest = Collections.max(
                 reports, Comparator.comparingLong(each -> each.backlog().bytes()));
         List<SinkNode> parts = reports.stream().map(SinkReport::part).toList();
@@ -121,7 +122,7 @@ final class SinkViews {
                 largest.backlog(),
                 largest.type(),
                 largest.topics(),
-                largest.sql(),
+                showsSecrets ? largest.sql() : SettingMask.secrets("sql", largest.sql()),
                 state(reports, problem),
                 reports.stream().anyMatch(SinkReport::enabled),
                 parts.stream().allMatch(SinkNode::paused),
@@ -155,14 +156,14 @@ final class SinkViews {
     }
 
     /** Returns the merged reports with each node's part and the latest rule failure. */
-    static SinkDetails detail(List<SinkReport> reports, List<String> nodes, Missing missing) {
+    static SinkDetails detail(List<SinkReport> reports, List<String> nodes, Missing missing, boolean showsSecrets) {
         RuleError latest = reports.stream()
                 .map(SinkReport::lastRuleFailure)
                 .filter(Objects::nonNull)
                 .max(Comparator.comparing(RuleError::at))
                 .orElse(null);
         return new SinkDetails(
-                merge(reports, nodes),
+                merge(reports, nodes, showsSecrets),
                 reports.stream().map(SinkReport::part).toList(),
                 latest,
                 reports.stream().flatMap(each -> each.blocked().stream()).toList(),

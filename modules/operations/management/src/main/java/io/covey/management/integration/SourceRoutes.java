@@ -8,6 +8,7 @@ import io.covey.api.SourcesApi.SourcePath;
 import io.covey.api.health.HealthFinding;
 import io.covey.api.verdict.ComponentFindings;
 import io.covey.config.SourceKeys;
+import io.covey.management.access.AccessGuard;
 import io.covey.management.admin.OverrideRoutes;
 import io.covey.management.audit.AuditLog;
 import io.covey.management.http.ApiException;
@@ -102,7 +103,7 @@ public final class SourceRoutes implements Routes, FindingSource {
             Map<String, List<SourceReport>> reports = all.byName();
             reply.send(new SourceList(
                     reports.values().stream()
-                            .map(each -> SourceViews.merge(each, all.nodes()))
+                            .map(each -> SourceViews.merge(each, all.nodes(), AccessGuard.mayOperate(reply.context())))
                             .toList(),
                     sources.orphans().entrySet().stream()
                             .filter(orphan -> !reports.containsKey(orphan.getKey()))
@@ -118,7 +119,8 @@ public final class SourceRoutes implements Routes, FindingSource {
             if (reports == null) {
                 reply.error(NOT_FOUND, "no responding node has a source named '" + path.name() + "'");
             } else {
-                reply.send(SourceViews.detail(reports, all.nodes(), all.missing()));
+                reply.send(SourceViews.detail(
+                        reports, all.nodes(), all.missing(), AccessGuard.mayOperate(reply.context())));
             }
         });
     }
@@ -163,7 +165,7 @@ public final class SourceRoutes implements Routes, FindingSource {
             NodeReports<SourceReport> all = NodeReports.of(
                     result, roster, Reports::sources, report -> report.summary().name());
             done.complete(all.byName().values().stream()
-                    .map(each -> SourceViews.merge(each, all.nodes()))
+                    .map(each -> SourceViews.merge(each, all.nodes(), false))
                     .flatMap(each -> ComponentFindings.of(each).stream())
                     .toList());
         }));

@@ -6,6 +6,7 @@ import io.covey.api.SourcesApi.SourceDetails;
 import io.covey.api.SourcesApi.SourceNode;
 import io.covey.api.SourcesApi.SourcePartition;
 import io.covey.api.SourcesApi.SourceSummary;
+import io.covey.redaction.SettingMask;
 import io.covey.source.SourceStatus;
 import java.util.Collections;
 import java.util.Comparator;
@@ -103,7 +104,7 @@ final class SourceViews {
      * @param reports at least one
      * @param nodes the names of all nodes that responded
      */
-    static SourceSummary merge(List<SourceReport> reports, List<String> nodes) {
+    static SourceSummary merge(List<SourceReport> reports, List<String> nodes, boolean showsSecrets) {
         SourceSummary freshest = freshest(reports).summary();
         List<SourceSummary> all = reports.stream().map(SourceReport::summary).toList();
         List<String> configured =
@@ -112,7 +113,7 @@ final class SourceViews {
                 freshest.name(),
                 freshest.type(),
                 freshest.topics(),
-                freshest.sql(),
+                showsSecrets ? freshest.sql() : SettingMask.secrets("sql", freshest.sql()),
                 freshest.group(),
                 mergedState(all),
                 all.stream().anyMatch(SourceSummary::enabled),
@@ -146,7 +147,7 @@ final class SourceViews {
     }
 
     /** Returns the merged reports with each node's part, and each partition with the node that reads it. */
-    static SourceDetails detail(List<SourceReport> reports, List<String> nodes, Missing missing) {
+    static SourceDetails detail(List<SourceReport> reports, List<String> nodes, Missing missing, boolean showsSecrets) {
         List<SourceNode> parts = reports.stream().map(SourceReport::part).toList();
         Map<String, String> readers = new HashMap<>();
         parts.forEach(part -> part.assigned().forEach(partition -> readers.put(partition, part.node())));
@@ -159,6 +160,6 @@ final class SourceViews {
                         each.end(),
                         each.lag()))
                 .toList();
-        return new SourceDetails(merge(reports, nodes), parts, partitions, missing);
+        return new SourceDetails(merge(reports, nodes, showsSecrets), parts, partitions, missing);
     }
 }

@@ -41,7 +41,7 @@ class SinkJsonTest {
     }
 
     private static String state(JsonObject... reports) {
-        return SinkViews.merge(received(reports), NODES).state();
+        return SinkViews.merge(received(reports), NODES, true).state();
     }
 
     @Test
@@ -49,7 +49,8 @@ class SinkJsonTest {
         JsonObject sink = ApiJson.toJson(SinkViews.detail(
                 received(report("a", false, false, "", 0), report("b", false, false, "", 60_000)),
                 NODES,
-                Missing.NONE));
+                Missing.NONE,
+                true));
 
         assertThat(sink.getLong("matched")).isEqualTo(10);
         assertThat(sink.getJsonObject("failedByReason").getLong("invalid_json")).isEqualTo(4);
@@ -64,7 +65,7 @@ class SinkJsonTest {
         JsonObject started = report("a", false, false, "", 0)
                 .mergeIn(ApiJson.toJson(SinkViews.backlog("db", new SinkStatus.Backlog(0, 0, 0, 0))));
 
-        assertThat(SinkViews.merge(received(started, report("b", false, false, "", 0)), NODES)
+        assertThat(SinkViews.merge(received(started, report("b", false, false, "", 0)), NODES, true)
                         .backlog()
                         .queued())
                 .isEqualTo(7);

@@ -188,7 +188,7 @@ class SecretMarkersTest {
                 List.of(),
                 "type=republish",
                 "topic=out",
-                "sql=SELECT int(payload) AS n FROM \"in\"");
+                "sql=SELECT int(payload) AS n, '" + MARKER + "InRule' AS k FROM \"in\"");
         add(
                 file,
                 "sinks.field",
