@@ -113,6 +113,11 @@ public final class AccessPreview implements AutoCloseable {
         return loss;
     }
 
+    /** Returns whether {@link #ofSession} knows which rules apply to a session with this owner. */
+    public boolean knowsUser(@Nullable String owner) {
+        return OwnerNames.userOf(owner) != null || chain.identifiesNobody();
+    }
+
     private @Nullable String disconnection(Client client, ClientIdentity changed) {
         String listener = client.listener;
         if (removedListeners.contains(listener)) {

@@ -207,6 +207,10 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
         return providers.listenerPolicies().stream().anyMatch(policy -> policy.anonymous() != AnonymousAccess.NONE);
     }
 
+    boolean identifiesNobody() {
+        return providers.isOpen() && !accounts.hasPasswords();
+    }
+
     /** Returns whether a client can connect to a listener without credentials. */
     public boolean allowsAnonymous(String listener) {
         return providers.policy(listener).anonymous() != AnonymousAccess.NONE;

@@ -175,7 +175,8 @@ public final class ConfigurationApi {
                     long droppedMessages,
             @Doc("the sessions that have those messages") long queues,
             @Doc("up to 20 of the affected clients") List<AffectedClient> examples,
-            @Doc("false if the time ran out, or a node or partition did not respond; the numbers can then be too low")
+            @Doc(
+                            "false if the time ran out, a node or partition did not respond, or the user of a session with messages is unknown; the numbers can then be too low")
                     boolean complete,
             @Doc("changed keys that can also disconnect clients or drop messages, and that the numbers do not cover")
                     List<String> notEvaluated,

@@ -81,7 +81,7 @@ public final class UpgradeNotes {
                                     && configuration
                                             .get(ListenerKeys.ALLOWED_ORIGINS.named(listener.name()))
                                             .isEmpty()),
-                    "a WebSocket listener now refuses anonymous clients in web pages of other origins; list those in listeners.NAME.allowed-origins"),
+                    "a WebSocket listener now refuses anonymous clients in web pages of other origins; list those in listeners.NAME.allowed-origins, and let a proxy forward the Host header"),
             new Note(
                     configuration -> templates(configuration, TargetKeys.TOPIC, SourceKeys.TOPIC)
                             .anyMatch(SINGLE_LEVEL.asPredicate()),
@@ -89,7 +89,7 @@ public final class UpgradeNotes {
             new Note(
                     configuration -> templates(configuration, SinkKeys.PAYLOAD, SourceKeys.PAYLOAD)
                             .anyMatch(JSON_TEMPLATE.asPredicate()),
-                    "in the JSON payload of a republish sink or a source, values are now escaped; remove any escaping that the rule does"));
+                    "in the JSON payload of a republish sink or a source, values are now escaped, and text outside quotes becomes a JSON string; convert it in the rule with float, int or json_decode"));
 
     private record Note(Predicate<Configuration> applies, String text) {}
 

@@ -24,6 +24,8 @@ import io.covey.wire.channel.ConnectionAcceptor;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -54,6 +56,7 @@ final class ManagedNode implements Environment, AutoCloseable {
     private final List<Socket> clients = new ArrayList<>();
     private final List<String> common;
     private final List<String> all = new CopyOnWriteArrayList<>();
+    final List<Configuration> givenToComponents = new CopyOnWriteArrayList<>();
     private final Path data;
     private final Reload reload;
     private final CoveyServer server;
@@ -75,7 +78,7 @@ final class ManagedNode implements Environment, AutoCloseable {
         server = new CoveyServer(ServerSettings.of(configuration), this);
         reload = new Reload(
                 overrides -> ConfigurationLoader.load(null, Map.of(), all, overrides),
-                server.reloadable(),
+                recording(server.reloadable()),
                 configuration);
         server.useRunningSettings(reload);
         Thread thread = new Thread(server::run, "managed-node");
@@ -83,6 +86,20 @@ final class ManagedNode implements Environment, AutoCloseable {
         thread.setUncaughtExceptionHandler((failed, cause) -> management.completeExceptionally(cause));
         thread.start();
         management.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private Reload.Reloadable recording(Reload.Reloadable target) {
+        return (Reload.Reloadable) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Reload.Reloadable.class}, (proxy, method, arguments) -> {
+                    if (arguments != null && arguments[arguments.length - 1] instanceof Configuration given) {
+                        givenToComponents.add(given);
+                    }
+                    try {
+                        return method.invoke(target, arguments);
+                    } catch (InvocationTargetException thrown) {
+                        throw thrown.getCause();
+                    }
+                });
     }
 
     int port() {

@@ -64,6 +64,7 @@ class RunningReloadTest {
                 } // would redirect the log of this JVM
                 String assignment = key + "=" + otherValue(entry);
                 List<String> later;
+                node.givenToComponents.clear();
                 try {
                     later = node.reload(assignment);
                 } catch (ConfigurationException rejected) {
@@ -71,6 +72,8 @@ class RunningReloadTest {
                     continue;
                 }
                 Map<String, String> now = values(node.effective());
+                assertThat(node.givenToComponents).as(assignment).isNotEmpty().allMatch(given -> values(given)
+                        .equals(now));
                 assertThat(later).as(assignment).allSatisfy(each -> assertThat(now.get(each))
                         .isEqualTo(started.get(each)));
                 assertThat(later.contains(key))
@@ -117,6 +120,7 @@ class RunningReloadTest {
                 assertThatThrownBy(() -> node.reload("listeners.new.host=127.0.0.2", "listeners.new.port=" + port))
                         .hasMessageContaining("everything else was reloaded");
                 assertThat(node.effective().names("listeners")).containsExactly("tcp");
+                node.api("PATCH", "configuration", JsonObject.of("mqtt.topic-levels", "20"));
 
                 assertThat(node.reload("listeners.new.host=127.0.0.1", "listeners.new.port=" + port))
                         .isEmpty();

@@ -75,7 +75,10 @@ public final class ChangePreview {
         // The change itself reports its errors and warnings.
         describe(effect).forEach(line -> System.err.println("covey: " + line));
         Console terminal = System.console();
-        boolean isHarmful = !effect.examples().isEmpty() || effect.droppedMessages() > 0 || !effect.complete();
+        boolean isHarmful = !effect.examples().isEmpty()
+                || effect.droppedMessages() > 0
+                || !effect.complete()
+                || !effect.notEvaluated().isEmpty();
         if (isHarmful
                 && terminal != null
                 && !yes

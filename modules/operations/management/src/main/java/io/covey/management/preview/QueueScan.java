@@ -107,6 +107,9 @@ final class QueueScan {
                 return Future.failedFuture("the partition did not respond");
             }
             Result.SessionDescription details = found.session();
+            if (details != null && !access.knowsUser(details.user())) {
+                tally.markIncomplete();
+            }
             return details == null
                     ? Future.succeededFuture()
                     : Future.fromCompletionStage(

@@ -61,6 +61,10 @@ public final class Reload implements Runnable, RunningSettings {
     private volatile Configuration effective;
     private volatile List<String> restartRequired = List.of();
     private List<String> changedStartupFiles = List.of();
+
+    /** The listeners of {@link #loaded} that did not open. Only a reload tries them again. */
+    private List<String> failedListeners = List.of();
+
     private volatile List<String> hiddenKeys = List.of();
 
     /** The node to which changed settings are applied. */
@@ -160,6 +164,8 @@ public final class Reload implements Runnable, RunningSettings {
             checkSinkChange(now);
             // The watcher of access.file waits until the file is stable, and reports errors only to the log.
             apply(now, !now.get(AccessKeys.FILE).isEmpty());
+            failedListeners = target.failedListeners();
+            effective = withoutFailedListeners(effective); // so that a corrected address counts as a new listener
         } catch (ConfigurationException invalid) {
             throw logged(new ConfigurationException(invalid.getMessage() + "; the previous version stays in effect"));
         }
@@ -190,7 +196,7 @@ public final class Reload implements Runnable, RunningSettings {
      */
     public synchronized void pollFiles() {
         if (!checksums(effective).equals(appliedFiles)) {
-            apply(loaded, false);
+            apply(withoutFailedListeners(loaded), false);
         }
     }
 
@@ -199,6 +205,18 @@ public final class Reload implements Runnable, RunningSettings {
                 .filter(POLLED_FILE.asMatchPredicate())
                 .map(key -> FileChecksum.of(configuration.text(key)))
                 .toList();
+    }
+
+    private Configuration withOverrides(Map<String, String> overrides) {
+        return withoutFailedListeners(loaded.withOverrides(overrides));
+    }
+
+    private Configuration withoutFailedListeners(Configuration configuration) {
+        Configuration rest = configuration;
+        for (String listener : failedListeners) {
+            rest = rest.without("listeners." + listener);
+        }
+        return rest;
     }
 
     private void checkSinkChange(Configuration wanted) {
@@ -226,9 +244,7 @@ public final class Reload implements Runnable, RunningSettings {
         applyGroups.run();
         applySinks.run(); // only now, because a rule that was removed for a moment would have missed messages
         node.apply(); // last, so that the clients of a new listener meet the new rules
-        for (String listener : target.failedListeners()) { // so that a corrected address counts as a new listener
-            effective = effective.without("listeners." + listener);
-        }
+
         loaded = wanted;
         restartRequired = Stream.concat(next.restartRequired().stream(), changedStartupFiles.stream())
                 .distinct()
@@ -270,7 +286,7 @@ public final class Reload implements Runnable, RunningSettings {
     public synchronized Configuration preview(Map<String, String> values) {
         Map<String, String> all = new TreeMap<>(changes);
         all.putAll(values);
-        Configuration now = load(loaded::withOverrides, stored, all, values.keySet());
+        Configuration now = load(this::withOverrides, stored, all, values.keySet());
         requireChangeable(values.keySet());
         return ReloadScope.of(effective, now).applicable();
     }
@@ -286,7 +302,7 @@ public final class Reload implements Runnable, RunningSettings {
         Map<String, String> ofNode = new TreeMap<>(changes);
         edit.keys().forEach(ofNode::remove);
         Configuration now = load(
-                reloads ? source : loaded::withOverrides,
+                reloads ? source : this::withOverrides,
                 ofCluster,
                 ofNode,
                 edit.set().keySet());
@@ -298,7 +314,7 @@ public final class Reload implements Runnable, RunningSettings {
     public synchronized void change(Map<String, String> values) {
         Map<String, String> all = new TreeMap<>(changes);
         all.putAll(values);
-        Configuration now = load(loaded::withOverrides, stored, all, values.keySet());
+        Configuration now = load(this::withOverrides, stored, all, values.keySet());
         requireChangeable(values.keySet());
         checkSinkChange(now);
         apply(now, false);
@@ -318,7 +334,7 @@ public final class Reload implements Runnable, RunningSettings {
         changed.removeIf(key -> Objects.equals(stored.get(key), values.get(key)));
         Map<String, String> remaining = new TreeMap<>(changes);
         remaining.keySet().removeAll(changed);
-        Configuration now = load(loaded::withOverrides, values, remaining, requested);
+        Configuration now = load(this::withOverrides, values, remaining, requested);
         requireChangeable(values.keySet());
         if (!requested.isEmpty()) {
             checkSinkChange(now);
