@@ -26,10 +26,11 @@ function isHarmful(effect) {
   return effect.disconnected + effect.denied + effect.droppedMessages + effect.notEvaluated.length > 0 || !effect.complete;
 }
 
-/** @param {{nodes: {node: string, changed?: string[], restartRequired: string[]}[]}} properties */
+/** @param {{nodes: {node: string, changed?: string[], restartRequired: string[], hiddenKeys?: string[]}[]}} properties */
 export function ChangedKeys({nodes}) {
-  return nodes.map(({node, changed = [], restartRequired}) => html`
+  return nodes.map(({node, changed = [], restartRequired, hiddenKeys = []}) => html`
     ${changed.length > 0 && html`<div class="small">${t('effect.changedKeys', {node, keys: changed.join(', ')})}</div>`}
+    ${hiddenKeys.length > 0 && html`<div class="small">${t('effect.hiddenKeys', {node, keys: hiddenKeys.join(', ')})}</div>`}
     ${restartRequired.length > 0 && html`<div class="small"><b>${t('effect.restartRequired', {node, keys: restartRequired.join(', ')})}</b></div>`}`);
 }
 

@@ -1290,6 +1290,7 @@ const messages = {
   'effect.checking': '正在检查对客户端的影响…',
   'effect.apply': '应用更改',
   'effect.pendingRestarts': '配置文件的部分更改需要重启后生效',
+  'effect.hiddenKeys': '未在 {node} 上应用，因为运行时覆盖优先：{keys}',
   'removal.clients': '{n} 个客户端',
   'removal.sessions': '{n} 个会话',
   'removal.messages': '{n} 条消息',

@@ -1291,6 +1291,7 @@ const messages = {
   'effect.checking': 'Checking the effect on clients…',
   'effect.apply': 'Apply the change',
   'effect.pendingRestarts': 'Some changes of the configuration file wait for a restart',
+  'effect.hiddenKeys': 'Not applied on {node}, because a runtime override takes precedence: {keys}',
   'removal.clients': '{n} {n|client|clients}',
   'removal.sessions': '{n} {n|session|sessions}',
   'removal.messages': '{n} {n|message|messages}',
