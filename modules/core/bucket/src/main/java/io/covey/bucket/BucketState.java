@@ -305,6 +305,7 @@ public final class BucketState {
             case EVICT_MESSAGES -> maintenance.evict((MaintenanceCommand.EvictMessages) command);
             case ENFORCE_LIMITS -> maintenance.enforceLimits((MaintenanceCommand.EnforceLimits) command);
             case LIST_SESSIONS -> ranked.list((MaintenanceCommand.ListSessions) command, nowMillis);
+            case DELETE_UNCHANGED -> maintenance.delete((MaintenanceCommand.DeleteUnchanged) command, nowMillis);
             case DELETE_SESSIONS -> maintenance.delete((MaintenanceCommand.DeleteSessions) command, nowMillis);
             case FIND_SUBSCRIPTIONS -> ranked.find((MaintenanceCommand.FindSubscriptions) command);
             case FIND_SESSIONS -> ranked.find((MaintenanceCommand.FindSessions) command, nowMillis);

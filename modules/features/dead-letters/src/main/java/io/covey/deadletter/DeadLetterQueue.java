@@ -7,6 +7,7 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionSelection;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
+import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.SessionKind;
 import io.covey.protocol.Message;
 import java.time.Duration;
@@ -104,6 +105,24 @@ public final class DeadLetterQueue {
         return describe().thenApply(queue -> queue == null ? 0L : queue.queue().messages());
     }
 
+    /**
+     * Returns a text that changes when dead letters are replayed, expire or leave the front of the queue, but not when
+     * more arrive. Times cannot show that, because the dead letters of a bridge keep their publish times.
+     */
+    public CompletableFuture<String> position() {
+        return describe().thenCompose(session -> command(new MaintenanceCommand.ReadQueue(id, false, 1))
+                .thenApply(Result.QueueContents.class::cast)
+                .thenApply(queue -> {
+                    if (session == null || queue.first().isEmpty()) {
+                        return "";
+                    }
+                    QueueEntry first = queue.first().get(0);
+                    return first.sequence() + "/" + session.queue().droppedByExpiry() + "/"
+                            + first.message().publishedAtMillis() + "/"
+                            + MaintenanceCommand.PurgeQueue.fingerprint(first.message());
+                }));
+    }
+
     /** Returns the number of dead letters on a tenant's topics. */
     public CompletableFuture<Long> count(String tenant) {
         return requireOwners()
@@ -120,7 +139,7 @@ public final class DeadLetterQueue {
     }
 
     /**
-     * Deletes some of the oldest {@code max} dead letters, up to the first that failed after a cluster time. Returns
+     * Deletes some of the oldest {@code max} dead letters, up to the first that was published after a cluster time. Returns
      * their number, which is 0 if none is left. Requires {@link FormatVersion#BOUNDED_PURGES}.
      */
     public CompletableFuture<Long> purgeOldest(long max, long untilMillis) {

@@ -105,7 +105,9 @@ public final class GroupsApi {
     /** The request of {@link #DELETE}. */
     public record GroupDeletion(
             String name,
-            @Doc("deletes all messages and dead letters, also those that no dry run has counted") @Default("false")
+            @Doc(
+                            "deletes all messages and dead letters; with confirm, it allows only more messages than in the dry run")
+                    @Default("false")
                     boolean force,
             @JsonUnwrapped Confirmation confirmation) {}
 

@@ -121,6 +121,40 @@ class PreviewsTest {
     }
 
     @Test
+    void aSkippedSessionDoesNotHideTheNewMessagesOfAnother() throws Exception {
+        prepare("ph/${clientid}", List.of("ph-a", "ph-b"));
+        publish("ph/ph-b", 3);
+        JsonObject preview = preview("sessions ph-* --delete");
+        covey(0, one, "kick ph-b --delete");
+        publish("ph/ph-a", 3);
+
+        assertThat(confirm(2, "sessions ph-* --delete", preview)).contains("the queues have changed");
+
+        // The same number of other messages passes the recount, so only the bucket can spare them.
+        preview = preview("sessions ph-* --delete");
+        covey(0, one, "queue ph-a --purge");
+        publish("ph/ph-a", 3);
+        assertThat(confirm(0, "sessions ph-* --delete", preview)).contains("0 sessions deleted");
+        assertThat(confirm(0, "sessions ph-* --delete", preview("sessions ph-* --delete")))
+                .contains("1 sessions deleted");
+    }
+
+    @Test
+    void theBacklogOfAGroupWithAWorkerIsCounted() throws Exception {
+        covey(0, one, "groups declare pw --filter pw");
+        try (Wire worker = GroupClients.connect(one, Mqtt.V5, "pw-worker").subscribe("$share/pw/pw", 1)) {
+            publish("pw", 3);
+            worker.next(Packet.PUBLISH);
+            JsonObject preview = preview("groups delete pw");
+            assertThat(count(preview, "messages")).isEqualTo(3);
+            publish("pw", 2);
+
+            assertThat(confirm(2, "groups delete pw", preview)).contains("5 messages instead of 3");
+            confirm(0, "groups delete pw --with-new-messages", preview);
+        }
+    }
+
+    @Test
     void aBulkActionStopsIfOtherClientsMatch() throws Exception {
         prepare("pb/${clientid}", numbered("pb-", 0, 3));
         publish("pb/pb-0", 2);
@@ -228,9 +262,12 @@ class PreviewsTest {
         rejectJobs(3);
         awaitCounts(one, "pg", 0, 3);
         JsonObject letters = preview("groups pg --purge");
+        JsonObject group = preview("groups delete pg");
         rejectJobs(2);
         awaitCounts(one, "pg", 0, 5);
+        assertThat(confirm(2, "groups delete pg --with-new-messages", group)).contains("5 dead letters instead of 3");
         assertThat(confirm(0, "groups pg --purge", letters)).contains("3 dead letters purged");
+        assertThat(confirm(2, "groups pg --purge", letters)).contains("other ones than in the dry run");
         Waiting.until("the worker has left", () -> get("groups/pg").getInteger("members") == 0);
 
         JsonObject outdated = preview("groups delete pg");

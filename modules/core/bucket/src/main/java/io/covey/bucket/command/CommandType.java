@@ -95,7 +95,8 @@ public enum CommandType {
     DELETE_TENANT(118),
     PURGE_OLDEST(140),
     READ_QUEUE_AFTER(141),
-    READ_DELAYED(142);
+    READ_DELAYED(142),
+    DELETE_UNCHANGED(143);
 
     /** The tag of an {@link #OPEN_SESSION} command that also carries queue limits. */
     public static final int OPEN_WITH_QUEUE_LIMITS_TAG = 22;
@@ -282,6 +283,7 @@ public enum CommandType {
             case BIND_SESSION -> Command.BindSession.read(in);
             case PURGE_OLDEST -> MaintenanceCommand.PurgeOldest.read(in);
             case READ_QUEUE_AFTER -> MaintenanceCommand.ReadQueueAfter.read(in);
+            case DELETE_UNCHANGED -> MaintenanceCommand.DeleteUnchanged.read(in);
             case READ_DELAYED -> MaintenanceCommand.ReadDelayed.read(in);
             case DELETE_TENANT -> MaintenanceCommand.DeleteTenant.read(in);
         };

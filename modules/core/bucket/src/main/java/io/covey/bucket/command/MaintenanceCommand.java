@@ -441,6 +441,32 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
     }
 
     /**
+     * Deletes an offline session, unless its queue has more than {@code messagesMax} messages, or one in memory that
+     * was published after {@code untilMillis}. Returns {@link Result.SessionsDeleted}.
+     */
+    record DeleteUnchanged(String clientId, long offlineMillisMin, long messagesMax, long untilMillis)
+            implements MaintenanceCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.DELETE_UNCHANGED;
+        }
+
+        @Override
+        public int formatMin() {
+            return FormatVersion.BOUNDED_PURGES;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(clientId).varLong(offlineMillisMin).varLong(messagesMax).i64(untilMillis);
+        }
+
+        static DeleteUnchanged read(ByteReader in) {
+            return new DeleteUnchanged(in.string(), in.varLong(), in.varLong(), in.i64());
+        }
+    }
+
+    /**
      * Like {@link ReadQueue}, for the messages after a sequence number, up to the first one that is on disk. The result
      * counts only the messages after that number. Requires {@link FormatVersion#BOUNDED_PURGES}.
      */

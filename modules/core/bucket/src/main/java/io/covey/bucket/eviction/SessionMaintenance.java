@@ -15,6 +15,7 @@ import io.covey.bucket.session.SessionTable;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Evicts messages, enforces limits, and deletes sessions. A command may scan every session of the bucket, but
@@ -113,6 +114,26 @@ public final class SessionMaintenance {
                     }
                 });
         return found.build().toArray();
+    }
+
+    public Result delete(MaintenanceCommand.DeleteUnchanged delete, long nowMillis) {
+        SessionState session = selected(
+                        new SessionSelection(delete.clientId(), false, delete.offlineMillisMin()), nowMillis)
+                .filter(found -> found.owner() == null)
+                .findFirst()
+                .map(found -> sessions.store().wake(found))
+                .orElse(null);
+        if (session == null || hasNewMessages(session.durable(), delete)) {
+            return new Result.SessionsDeleted(0, false);
+        }
+        sessions.deleteOffline(session, nowMillis);
+        return new Result.SessionsDeleted(1, false);
+    }
+
+    private static boolean hasNewMessages(@Nullable DurableState durable, MaintenanceCommand.DeleteUnchanged delete) {
+        return durable != null
+                && (durable.queue().messages() > delete.messagesMax()
+                        || durable.queue().scans().hasPublishedAfter(delete.untilMillis()));
     }
 
     public Result delete(MaintenanceCommand.DeleteSessions delete, long nowMillis) {

@@ -125,6 +125,20 @@ public final class QueueScans {
         return count;
     }
 
+    /** Returns whether one of the queue's own entries in memory, or its newest broadcast, was published after a time. */
+    public boolean hasPublishedAfter(long millis) {
+        boolean[] found = {false};
+        Consumer<QueuedMessage> check = entry ->
+                found[0] |= !entry.isPlaceholder() && entry.held().message().publishedAtMillis() > millis;
+        queue.forEachInMemory(check);
+        PendingBroadcasts broadcasts = queue.backlog().broadcasts();
+        QueuedMessage newest = broadcasts != null && queue.backlog().hasBroadcasts() ? broadcasts.last() : null;
+        if (newest != null) {
+            check.accept(newest);
+        }
+        return found[0];
+    }
+
     /**
      * Raises each topic's timestamp in the map to the publish time of the newest retained message for that topic in
      * this queue's memory.

@@ -154,6 +154,7 @@ class BatchCodecTest {
             // last, because they raise the format
             command = i == BATCHES - 1 ? new Command.BindSession("c0", "ann") : command;
             command = i == BATCHES - 2 ? new MaintenanceCommand.PurgeOldest("c0", 2, i) : command;
+            command = i == BATCHES - 7 ? new MaintenanceCommand.DeleteUnchanged("c0", 0, 2, i) : command;
             command = i == BATCHES - 4 ? new MaintenanceCommand.ReadQueueAfter("c0", 1, 3) : command;
             command = i == BATCHES - 5 ? new MaintenanceCommand.ReadDelayed(new DelayedKey(i, 1)) : command;
             command = i > BATCHES - 100 && i % 3 == 0 ? random.move(i, i) : command;

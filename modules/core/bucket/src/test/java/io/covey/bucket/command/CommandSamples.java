@@ -195,6 +195,7 @@ final class CommandSamples extends Samples<Command> {
         add(new MaintenanceCommand.DeleteSessions(SELECTION));
         add(new MaintenanceCommand.PurgeOldest("c", 301, 302));
         add(new MaintenanceCommand.ReadQueueAfter("c", 301, 302));
+        add(new MaintenanceCommand.DeleteUnchanged("c", 301, 302, 303));
         add(new MaintenanceCommand.ReadDelayed(new DelayedKey(301, 302)));
         add(new MaintenanceCommand.PurgeQueue("c", List.of(-301L, 302L)));
         add(new MaintenanceCommand.LoadSpilled(List.of(new QueuePart(

@@ -118,6 +118,25 @@ class OperatorQuestionsTest {
     }
 
     @Test
+    void aBoundedDeletionSkipsASessionWithALaterOrAnUncountedMessage() {
+        bucket.close("c", subscribed("c"));
+        bucket.publish("a", "1");
+        long previewMillis = bucket.nowMillis;
+        bucket.advanceSeconds(1);
+        bucket.publish("a", "2");
+        Result skipped = new Result.SessionsDeleted(0, false);
+
+        assertThat(bucket.answer(new MaintenanceCommand.DeleteUnchanged("c", 0, 2, previewMillis)))
+                .isEqualTo(skipped);
+        assertThat(bucket.answer(new MaintenanceCommand.DeleteUnchanged("c", 0, 1, bucket.nowMillis)))
+                .isEqualTo(skipped);
+        assertThat(bucket.answer(new MaintenanceCommand.DeleteUnchanged("c", 60_000, 2, bucket.nowMillis)))
+                .isEqualTo(skipped);
+        assertThat(bucket.answer(new MaintenanceCommand.DeleteUnchanged("c", 0, 2, bucket.nowMillis)))
+                .isEqualTo(new Result.SessionsDeleted(1, false));
+    }
+
+    @Test
     void onlyWaitingMessagesAreRemoved() {
         long epoch = bucket.open("c", false, NEVER_EXPIRES, 1, null).epoch();
         bucket.subscribe("c", epoch, "a", QoS.AT_LEAST_ONCE);

@@ -17,10 +17,13 @@ public record Effect(
                 @Nullable
                 String confirm,
         @Doc(
-                        "after a slice of a confirmed request, the value of confirm that continues it; absent after the last slice")
+                        "after a slice of a confirmed request, the value of confirm that continues it within 5 minutes; absent after the last slice")
                 @OmitIfNull
                 @Nullable
                 String next) {
+
+    /** How long {@link #next} is valid. */
+    public static final int NEXT_VALID_MINUTES = 5;
 
     public static final String CLIENTS = "clients";
     public static final String SESSIONS = "sessions";

@@ -122,7 +122,9 @@ final class DeadLetterOptions {
         if (outcome.dryRun()) {
             return outcome.printPreview(command.json());
         }
-        long purged = outcome.count(Effect.DEAD_LETTERS);
+        long purged = outcome.slices().stream()
+                .mapToLong(each -> each.value().purged())
+                .sum();
         Purged slice = outcome.last().value();
         while (Objects.requireNonNullElse(slice.remaining(), 0L) > 0) { // an unconfirmed request runs for a few seconds
             slice = command.client()

@@ -32,6 +32,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -98,6 +99,9 @@ public final class UsersCommand extends AdminCommand {
     @Mixin
     ChangePreview preview = new ChangePreview();
 
+    @Option(names = "--replace", description = "with add: replace the rules, roles or attributes of an existing user")
+    boolean replace;
+
     @Option(names = "--prune", description = "with import: delete the stored users and roles that the file lacks")
     boolean prune;
 
@@ -156,6 +160,9 @@ public final class UsersCommand extends AdminCommand {
         if ((hashAlgorithm != null || iterations != null || encoding != null) && action != Action.IMPORT) {
             throw new ConfigurationException("--hash-algorithm, --iterations and --encoding require the action import");
         }
+        if (replace && action != Action.ADD) {
+            throw new ConfigurationException("--replace requires the action add");
+        }
         if (prune && action != Action.IMPORT) {
             throw new ConfigurationException("--prune requires the action import");
         }
@@ -167,7 +174,8 @@ public final class UsersCommand extends AdminCommand {
         }
         return switch (action) {
             case LIST -> list();
-            case ADD, CHANGE -> put();
+            case ADD -> add();
+            case CHANGE -> change();
             case DELETE -> report(client().send(UsersApi.DELETE, new UserPath(user())), "deleted the user " + name);
             case RESET -> report(client().send(UsersApi.RESET, new UserPath(user())), "reset the user " + name);
             case IMPORT -> importAll(Path.of(required(name, "a password, CSV, JSON or YAML file")));
@@ -214,37 +222,89 @@ public final class UsersCommand extends AdminCommand {
                 table.lines().stream().skip(isFirst ? 0 : 1).collect(Collectors.joining(System.lineSeparator())));
     }
 
-    private int put() throws InterruptedException {
-        String user = user();
-        String password = null;
-        if (action == Action.ADD) {
-            password =
-                    noPassword ? null : new String(PasswordCommand.password(fromStandardInput), StandardCharsets.UTF_8);
-        } else if (!hasProfile()) {
-            throw new ConfigurationException("the action change requires --rule or --role, or --attribute");
-        }
-        UserFields fields = new UserFields(
+    private UserFields fields(@Nullable String password) {
+        return new UserFields(
                 password,
                 rules == null ? null : nonEmpty(rules),
                 roles == null ? null : nonEmpty(roles),
                 noPassword ? true : null,
                 attributes == null ? null : AttributePairs.parse(attributes));
+    }
+
+    private int add() throws InterruptedException {
+        String user = user();
+        User existing = client().find(UsersApi.SHOW, new UserPath(user))
+                .map(ApiResponse::value)
+                .filter(found -> !found.deleted())
+                .orElse(null);
+        String version = "";
+        if (existing != null && !replace) {
+            requireNothingReplaced(existing, fields(null));
+            version = hasProfile() ? existing.version() : "";
+        }
+        String password =
+                noPassword ? null : new String(PasswordCommand.password(fromStandardInput), StandardCharsets.UTF_8);
+        ApiResponse<UserSaved> response = client().sendIfMatch(
+                        UsersApi.SAVE, new UserUpdate(user, fields(password)), version)
+                .orElseThrow(() -> new ConfigurationException(
+                        "the user " + user + " has just been changed by another request; nothing was saved; retry"));
+        if (existing == null) {
+            return reportSaved(response, "saved the user " + user);
+        }
+        boolean replacesPassword = !noPassword && !existing.noPassword();
+        return reportSaved(
+                response, (replacesPassword ? "replaced the password of" : "changed") + " the existing user " + user);
+    }
+
+    private void requireNothingReplaced(User existing, UserFields given) {
+        List<String> replaced = new ArrayList<>();
+        if (noPassword && !existing.noPassword() && !existing.inFile()) {
+            replaced.add("a password");
+        }
+        if (given.rules() != null
+                && !existing.rules().isEmpty()
+                && !existing.rules().equals(given.rules())) {
+            replaced.add("other rules");
+        }
+        if (given.roles() != null
+                && !existing.roles().isEmpty()
+                && !existing.roles().equals(given.roles())) {
+            replaced.add("other roles");
+        }
+        if (given.attributes() != null
+                && !existing.attributes().isEmpty()
+                && !existing.attributes().equals(given.attributes())) {
+            replaced.add("other attributes");
+        }
+        if (!replaced.isEmpty()) {
+            throw new ConfigurationException("the user " + existing.name() + " exists and has "
+                    + String.join(" and ", replaced) + "; nothing was changed; add --replace to replace them");
+        }
+    }
+
+    private int change() throws InterruptedException {
+        String user = user();
+        if (!hasProfile()) {
+            throw new ConfigurationException("the action change requires --rule or --role, or --attribute");
+        }
+        UserFields fields = fields(null);
+        ChangePreview.Change save =
+                () -> reportSaved(client().send(UsersApi.SAVE, new UserUpdate(user, fields)), "saved the user " + user);
         // A script that changes thousands of users would otherwise examine all clients for each of them.
-        return action == Action.CHANGE && preview.isAwaited()
+        return preview.isAwaited()
                 ? preview.run(
                         client(),
                         json(),
                         ProposedChange.of(new ProposedUser(user, fields.rules(), fields.roles(), fields.attributes())),
-                        () -> save(user, fields))
-                : save(user, fields);
+                        save)
+                : save.make();
     }
 
-    private int save(String user, UserFields fields) throws InterruptedException {
-        ApiResponse<UserSaved> response = client().send(UsersApi.SAVE, new UserUpdate(user, fields));
+    private int reportSaved(ApiResponse<UserSaved> response, String done) {
         if (response.value().anonymousAllowed()) {
             System.err.println("covey: clients can still connect without a password; see auth.allow-anonymous");
         }
-        return report(response, response.value().status(), "saved the user " + name);
+        return report(response, response.value().status(), done);
     }
 
     private int importAll(Path file) throws InterruptedException {

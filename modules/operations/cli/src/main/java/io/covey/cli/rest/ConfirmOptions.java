@@ -163,6 +163,9 @@ public final class ConfirmOptions {
                 if (error != null) { // a long request has sent its status before it failed
                     throw new ConfigurationException(error);
                 }
+                if (step.dryRun() && !response.json().containsKey("effect")) {
+                    throw RequestErrors.cannotPreview(client.address());
+                }
                 Effect effect = ApiJson.read(response.json().getJsonObject("effect", new JsonObject()), Effect.class);
                 slices.add(response);
                 effect.counts().forEach((kind, count) -> counts.merge(kind, count, Long::sum));
@@ -171,8 +174,8 @@ public final class ConfirmOptions {
                     return new Outcome<>(slices, counts, first.dryRun(), effect.confirm());
                 }
                 if (interruption.isRequested()) {
-                    System.err.println(
-                            "covey: cancelled after " + Effect.describe(counts) + "; continue with --confirm " + next);
+                    System.err.println("covey: cancelled after " + Effect.describe(counts) + "; continue within "
+                            + Effect.NEXT_VALID_MINUTES + " minutes with --confirm " + next);
                     throw new ConfigurationException("the command was interrupted");
                 }
                 System.err.println("covey: done so far: " + Effect.describe(counts));

@@ -37,6 +37,7 @@ public final class ManagementClient {
 
     private static final int ACCEPTED = 202;
     private static final int UNAUTHORIZED = 401;
+    private static final int NOT_FOUND = 404;
     private static final int PRECONDITION_FAILED = 412;
 
     private final String address;
@@ -92,7 +93,17 @@ public final class ManagementClient {
      */
     public <Q, R> Optional<ApiResponse<R>> sendIfMatch(Endpoint<Q, R> endpoint, Q request, String version)
             throws InterruptedException {
-        return exchange(endpoint, endpoint.uri(request), endpoint.body(request), version);
+        return exchange(
+                endpoint,
+                endpoint.uri(request),
+                endpoint.body(request),
+                version,
+                version.isEmpty() ? 0 : PRECONDITION_FAILED);
+    }
+
+    /** Sends a query. Returns nothing if its subject does not exist. */
+    public <Q, R> Optional<ApiResponse<R>> find(Endpoint<Q, R> endpoint, Q request) throws InterruptedException {
+        return exchange(endpoint, endpoint.uri(request), null, "", NOT_FOUND);
     }
 
     /** Sends a body from a user's file unchanged, so that the node rejects misspelled fields. */
@@ -102,11 +113,12 @@ public final class ManagementClient {
 
     private <R> ApiResponse<R> exchange(Endpoint<?, R> endpoint, String path, @Nullable JsonObject body)
             throws InterruptedException {
-        return exchange(endpoint, path, body, "").orElseThrow();
+        return exchange(endpoint, path, body, "", 0).orElseThrow();
     }
 
+    /** @param emptyStatus the status for which to return nothing, or 0 */
     private <R> Optional<ApiResponse<R>> exchange(
-            Endpoint<?, R> endpoint, String path, @Nullable JsonObject body, String version)
+            Endpoint<?, R> endpoint, String path, @Nullable JsonObject body, String version, int emptyStatus)
             throws InterruptedException {
         try {
             HttpRequest.Builder builder = request(path);
@@ -122,9 +134,9 @@ public final class ManagementClient {
                     .build();
             HttpResponse<String> response = await(request);
             if (namesTokenFile(response)) {
-                return exchange(endpoint, path, body, version);
+                return exchange(endpoint, path, body, version, emptyStatus);
             }
-            if (response.statusCode() == PRECONDITION_FAILED && !version.isEmpty()) {
+            if (response.statusCode() == emptyStatus) {
                 return Optional.empty();
             }
             JsonObject json = read(response.statusCode(), path, response.body());

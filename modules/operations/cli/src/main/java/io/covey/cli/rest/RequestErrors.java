@@ -34,6 +34,9 @@ final class RequestErrors {
 
     /** Describes an error response to a request for a path. */
     ConfigurationException rejected(int status, String path, String error) {
+        if (error.startsWith("this request has no dry run")) {
+            return cannotPreview(address);
+        }
         String node = "the node at " + address;
         return new ConfigurationException(printable(
                 switch (status) {
@@ -46,6 +49,13 @@ final class RequestErrors {
                     case 409, 412 -> error;
                     default -> node + " cannot serve the request: " + error;
                 }));
+    }
+
+    /** Describes a node of an earlier release, which rejects a dry run or returns no token. */
+    static ConfigurationException cannotPreview(String address) {
+        return new ConfigurationException(
+                "the node at " + address
+                        + " cannot preview this action; nothing was changed; upgrade the node first, or use the covey command of its release");
     }
 
     private String invalid(String error) {

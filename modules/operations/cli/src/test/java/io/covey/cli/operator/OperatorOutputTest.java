@@ -106,6 +106,37 @@ class OperatorOutputTest {
         assertThat(run(command, status, "{'error': '" + error + "'}", 2)).startsWith("covey: " + expected);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    retained a/# --delete           | 200 | {'selected': 3, 'dryRun': true}
+                    sessions a* --delete --dry-run  | 200 | {'selected': 3}
+                    groups delete g --dry-run       | 400 | {'error': 'this request has no dry run; nothing was changed'}
+                    """)
+    void aNodeWithoutPreviewsMustBeUpgradedFirst(String command, int status, String body) throws IOException {
+        assertThat(run(command, status, body, 2)).contains("upgrade the node first");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    --role a                     | 0 | changed the existing user u
+                    --role b                     | 2 | has other roles; nothing was changed; add --replace
+                    --rule x --attribute site=b  | 2 | has other rules and other attributes
+                    --role b --replace           | 0 | changed the existing user u
+                    """)
+    void addingAUserReplacesItsPermissionsOnlyOnRequest(String options, int exit, String expected) throws IOException {
+        String user = "{'name': 'u', 'noPassword': true, 'roles': ['a'], 'rules': ['r'], 'attributes': {'site': 'a'},"
+                + " 'version': '1', 'survivesRestart': true, 'missing': {'nodes': [], 'partitions': 0}}";
+
+        assertThat(run("users add u --no-password " + options, 200, user, exit)).contains(expected);
+    }
+
     @Test
     void anotherServerOnThePortIsReportedWithoutAJavaException() throws IOException {
         assertThat(run("status", 200, "<html>", 2))

@@ -171,8 +171,13 @@ final class ClientActions {
         });
     }
 
-    /** Deletes a session, unless its client has connected since it was found to be offline for this long. */
-    Future<Deletion> deleteOffline(String clientId, long offlineMillis) {
+    /**
+     * Deletes an offline session, unless its client has connected since it was selected, or it has messages that the
+     * request must spare.
+     */
+    Future<Deletion> deleteOffline(Target target, Removal removal) {
+        String clientId = target.clientId();
+        long offlineMillisMin = Math.max(0, target.offlineMillis() - CLOCK_SKEW_MILLIS);
         Context own = vertx.getOrCreateContext();
         Promise<Deletion> deletion = Promise.promise();
         Node node = broker.serving();
@@ -180,20 +185,32 @@ final class ClientActions {
             own.runOnContext(turn -> deletion.fail(new ApiException(RunningBroker.UNAVAILABLE, NOT_SERVING)));
             return deletion.future();
         }
-        node.endSessions(
-                new SessionSelection(clientId, false, Math.max(0, offlineMillis - CLOCK_SKEW_MILLIS)),
-                new QueryCallback<>() {
-                    @Override
-                    public void found(QueryPage<Result.SessionSummary> result) {
-                        own.runOnContext(back -> deletion.complete(
-                                new Deletion(result.total() > 0, Missing.ofPartitions(result.missing()))));
-                    }
+        if (removal.sparesNewMessages() && node.state().members().formatVersion() >= FormatVersion.BOUNDED_PURGES) {
+            node.command(
+                    clientId,
+                    new MaintenanceCommand.DeleteUnchanged(
+                            clientId, offlineMillisMin, target.messages(), removal.asOfMillis()),
+                    result -> own.runOnContext(back -> {
+                        if (result instanceof Result.SessionsDeleted deleted) {
+                            deletion.complete(new Deletion(deleted.sessions() > 0, Missing.NONE));
+                        } else {
+                            deletion.fail(new ApiException(RunningBroker.UNAVAILABLE, NO_RESPONSE));
+                        }
+                    }));
+            return deletion.future();
+        }
+        node.endSessions(new SessionSelection(clientId, false, offlineMillisMin), new QueryCallback<>() {
+            @Override
+            public void found(QueryPage<Result.SessionSummary> result) {
+                own.runOnContext(back ->
+                        deletion.complete(new Deletion(result.total() > 0, Missing.ofPartitions(result.missing()))));
+            }
 
-                    @Override
-                    public void unavailable(String reason) {
-                        own.runOnContext(back -> deletion.fail(new ApiException(RunningBroker.UNAVAILABLE, reason)));
-                    }
-                });
+            @Override
+            public void unavailable(String reason) {
+                own.runOnContext(back -> deletion.fail(new ApiException(RunningBroker.UNAVAILABLE, reason)));
+            }
+        });
         return deletion.future();
     }
 
@@ -286,7 +303,7 @@ final class ClientActions {
     private void purge(Target target, Removal removal, Consumer<@Nullable String> done) {
         String clientId = target.clientId();
         Future.succeededFuture(clientId)
-                .compose(id -> removal.isConfirmed() && !removal.allowsNewMessages() && canBoundPurges()
+                .compose(id -> removal.sparesNewMessages() && canBoundPurges()
                         ? removal.repeat(
                                         Effect.MESSAGES,
                                         Math.min(target.messages(), removal.previewed(Effect.MESSAGES)),
@@ -378,60 +395,55 @@ final class ClientActions {
             done.accept(error);
         };
         if (target.offlineMillis() < 0) {
-            end(target.clientId(), 1, counting);
+            end(target, removal, 1, counting);
             return;
         }
-        deleteOffline(target.clientId(), target.offlineMillis())
+        deleteOffline(target, removal)
                 .onComplete(
                         result -> counting.accept(
                                 result.deleted()
                                         ? null
                                         : result.missing().partitions() > 0
                                                 ? NO_RESPONSE
-                                                : "the client has connected, or its session has expired, since it was selected"),
+                                                : "the client has connected, or its session has expired or received messages, since it was selected"),
                         failure -> counting.accept(String.valueOf(failure.getMessage())));
     }
 
-    private void end(String clientId, int tries, Consumer<@Nullable String> done) {
-        Node node = broker.serving();
-        if (node == null) {
-            vertx.runOnContext(turn -> done.accept(NOT_SERVING));
-            return;
-        }
-        Context own = vertx.getOrCreateContext();
-        node.endSessions(new SessionSelection(clientId, false, 0), new QueryCallback<>() {
-            @Override
-            public void found(QueryPage<Result.SessionSummary> result) {
-                own.runOnContext(back -> {
-                    if (result.total() > 0) {
-                        done.accept(null);
-                    } else {
-                        endLater(node, clientId, tries, done);
-                    }
-                });
-            }
-
-            @Override
-            public void unavailable(String reason) {
-                own.runOnContext(back -> done.accept(reason));
-            }
-        });
+    private void end(Target target, Removal removal, int tries, Consumer<@Nullable String> done) {
+        deleteOffline(target, removal)
+                .onComplete(
+                        result -> {
+                            if (result.deleted()) {
+                                done.accept(null);
+                            } else {
+                                endLater(target, removal, tries, done);
+                            }
+                        },
+                        failure -> done.accept(String.valueOf(failure.getMessage())));
     }
 
     /**
      * Handles a delete that matched no session. Succeeds if the session expired with its connection, and retries if the
      * disconnect is not recorded yet.
      */
-    private void endLater(Node node, String clientId, int tries, Consumer<@Nullable String> done) {
+    private void endLater(Target target, Removal removal, int tries, Consumer<@Nullable String> done) {
+        Node node = broker.serving();
+        if (node == null) {
+            done.accept(NOT_SERVING);
+            return;
+        }
         Context own = vertx.getOrCreateContext();
-        node.describe(clientId, new SessionCallback() {
+        node.describe(target.clientId(), new SessionCallback() {
             @Override
             public void found(SessionReport report) {
                 own.runOnContext(back -> {
                     if (tries == TRIES_MAX) {
-                        done.accept("the client keeps reconnecting; revoke its credentials first");
+                        done.accept(
+                                removal.sparesNewMessages() && report.session().owner() == null
+                                        ? "the client is disconnected, but its session stays, because it has received messages since the dry run"
+                                        : "the client keeps reconnecting; revoke its credentials first");
                     } else {
-                        vertx.setTimer(TRY_AGAIN_MILLIS, timer -> end(clientId, tries + 1, done));
+                        vertx.setTimer(TRY_AGAIN_MILLIS, timer -> end(target, removal, tries + 1, done));
                     }
                 });
             }

@@ -80,7 +80,7 @@ final class ClientSelection implements Selection<Target> {
         boolean sparesNew =
                 removal.isConfirmed() && action.kind() == ClientAction.Kind.PURGE && actions.canBoundPurges();
         if (action.takesMessages() && !sparesNew) {
-            counts.add(Effect.MESSAGES, target.messages());
+            counts.addQueue(target.clientId(), target.messages(), 0);
         }
         if (bindsNames) {
             counts.bind(target.clientId());

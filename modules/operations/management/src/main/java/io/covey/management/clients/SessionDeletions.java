@@ -116,7 +116,7 @@ final class SessionDeletions {
         @Override
         public void count(SessionSummary session, Counts counts) {
             counts.add(Effect.SESSIONS, 1);
-            counts.add(Effect.MESSAGES, session.queueMessages());
+            counts.addQueue(session.clientId(), session.queueMessages(), session.droppedByQueueLimit());
             if (removal.isDryRun() && first.size() < LISTED) {
                 first.add(session);
             }
@@ -126,7 +126,12 @@ final class SessionDeletions {
         public Future<?> remove(List<SessionSummary> sessions, Counts removed) {
             long now = ClusterTime.now(health);
             return Future.join(sessions.stream()
-                    .map(session -> actions.deleteOffline(session.clientId(), now - session.disconnectedAtMillis())
+                    .map(session -> actions.deleteOffline(
+                                    new ClientActions.Target(
+                                            session.clientId(),
+                                            session.queueMessages(),
+                                            now - session.disconnectedAtMillis()),
+                                    removal)
                             .onSuccess(result -> {
                                 removal.scan().addMissing(result.missing());
                                 if (result.deleted()) {

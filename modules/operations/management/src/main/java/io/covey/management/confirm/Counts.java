@@ -1,5 +1,6 @@
 package io.covey.management.confirm;
 
+import io.covey.api.confirm.Effect;
 import io.covey.auth.hash.Digest;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +13,7 @@ public final class Counts {
 
     private final Map<String, Long> byKind = new LinkedHashMap<>();
     private long names;
+    private long queues;
 
     /** Creates counts that list these kinds, even if they stay 0. */
     public Counts(List<String> kinds) {
@@ -29,6 +31,23 @@ public final class Counts {
     /** Adds a name to the digest, so that a confirmation holds only for exactly the same names, in any order. */
     public void bind(String name) {
         names += hash(name);
+    }
+
+    /**
+     * Counts the messages of a queue, and adds their number to a digest, so that a queue that has shrunk or is no longer
+     * selected cannot hide the growth of another.
+     *
+     * @param dropped the queue's drops, which show new messages in a full queue
+     */
+    public void addQueue(String clientId, long messages, long dropped) {
+        add(Effect.MESSAGES, messages);
+        if (messages > 0) {
+            queues += hash(messages + "/" + dropped + "/" + clientId);
+        }
+    }
+
+    long queues() {
+        return queues;
     }
 
     long names() {

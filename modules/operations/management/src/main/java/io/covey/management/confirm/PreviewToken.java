@@ -16,9 +16,18 @@ import org.jspecify.annotations.Nullable;
  * @param request a hash of the route and of what the request selects
  * @param asOfMillis the cluster time at which the preview began
  * @param names see {@link Counts#bind}
+ * @param queues see {@link Counts#addQueue}
+ * @param sliceEndMillis the cluster time at which the previous slice ended, or 0 before the first
  * @param after the cursor of the next slice, or null before the first
  */
-record PreviewToken(long request, long asOfMillis, Map<String, Long> counts, long names, @Nullable String after) {
+record PreviewToken(
+        long request,
+        long asOfMillis,
+        Map<String, Long> counts,
+        long names,
+        long queues,
+        long sliceEndMillis,
+        @Nullable String after) {
 
     String encode() {
         return Base64.getUrlEncoder()
@@ -35,7 +44,7 @@ record PreviewToken(long request, long asOfMillis, Map<String, Long> counts, lon
         }
     }
 
-    PreviewToken continuing(String cursor) {
-        return new PreviewToken(request, asOfMillis, counts, names, cursor);
+    PreviewToken continuing(String cursor, long nowMillis) {
+        return new PreviewToken(request, asOfMillis, counts, names, queues, nowMillis, cursor);
     }
 }

@@ -6,6 +6,7 @@ import io.covey.management.audit.AuditLog;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.Reply;
 import io.covey.management.http.Responses;
+import io.covey.management.query.RunningBroker;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.ext.web.RoutingContext;
@@ -30,6 +31,9 @@ public final class Removal {
 
     private static final long PREVIEW_MILLIS_MAX = TimeUnit.HOURS.toMillis(1);
 
+    /** Short, because the next slice does not count again. */
+    private static final long PAUSE_MILLIS_MAX = TimeUnit.MINUTES.toMillis(Effect.NEXT_VALID_MINUTES);
+
     /** A confirmed request starts no page after this time, so that its caller can show the progress. */
     private static final long SLICE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -46,6 +50,7 @@ public final class Removal {
     private final boolean dryRun;
     private final long request;
     private final long startMillis;
+    private final long startNanos = System.nanoTime();
     private final @Nullable PreviewToken preview;
     private final List<String> kinds;
     private final Counts counts;
@@ -86,6 +91,12 @@ public final class Removal {
             throw new ApiException(
                     PRECONDITION_FAILED, "the dry run is older than an hour; nothing was changed; repeat it");
         }
+        if (token != null && token.after() != null && nowMillis - token.sliceEndMillis() > PAUSE_MILLIS_MAX) {
+            throw new ApiException(
+                    PRECONDITION_FAILED,
+                    "the action was interrupted more than " + Effect.NEXT_VALID_MINUTES
+                            + " minutes ago; nothing more was changed; repeat the dry run");
+        }
         this.preview = token;
     }
 
@@ -96,6 +107,11 @@ public final class Removal {
 
     public boolean allowsNewMessages() {
         return allowsNewMessages;
+    }
+
+    /** Returns whether the request must leave the messages that its preview has not covered. */
+    public boolean sparesNewMessages() {
+        return preview != null && !allowsNewMessages;
     }
 
     public boolean isDryRun() {
@@ -163,6 +179,11 @@ public final class Removal {
         }
         Counts now = new Counts(kinds);
         return count.apply(now).map(counted -> {
+            if (scan.missing().partitions() > 0) {
+                throw new ApiException(
+                        RunningBroker.UNAVAILABLE,
+                        "some partitions did not respond, so the dry run cannot be verified; nothing was changed; retry");
+            }
             requireCovered(now);
             sliceStartNanos = System.nanoTime();
             return now;
@@ -186,6 +207,12 @@ public final class Removal {
             throw new ApiException(
                     PRECONDITION_FAILED,
                     "the request would now remove " + change + "; nothing was changed; repeat the dry run");
+        }
+        if (!allowsNewMessages && now.get(Effect.MESSAGES) > 0 && now.queues() != preview.queues()) {
+            throw new ApiException(
+                    PRECONDITION_FAILED,
+                    "the queues have changed since the dry run, and may have new messages; nothing was changed;"
+                            + " repeat the dry run, or confirm with withNewMessages=true, or --with-new-messages");
         }
     }
 
@@ -246,7 +273,8 @@ public final class Removal {
     /** Returns the effect for the response, and records it. */
     public Effect finish() {
         if (dryRun) {
-            PreviewToken token = new PreviewToken(request, startMillis, counts.toMap(), counts.names(), null);
+            PreviewToken token =
+                    new PreviewToken(request, startMillis, counts.toMap(), counts.names(), counts.queues(), 0, null);
             return new Effect(counts.toMap(), scan.missing().partitions() > 0 ? null : token.encode(), null);
         }
         audit();
@@ -258,7 +286,10 @@ public final class Removal {
                 null,
                 preview == null || rest == null
                         ? null
-                        : preview.continuing(rest).encode());
+                        : preview.continuing(
+                                        rest,
+                                        startMillis + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos))
+                                .encode());
     }
 
     /** Fails the request. The error says what it had removed by then. */

@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The routes that list, replay and purge the dead letters of sinks, bridges or groups. */
@@ -173,12 +174,15 @@ public final class DeadLetterRoutes implements Routes {
         if (removal.isConfirmed()
                 && broker.requireServing().state().members().formatVersion() >= FormatVersion.BOUNDED_PURGES) {
             removal.keepAlive();
-            done = removal.repeat(
-                    Effect.DEAD_LETTERS,
-                    removal.previewed(Effect.DEAD_LETTERS),
-                    max -> onLoop(queue.purgeOldest(max, removal.asOfMillis())));
+            long previewed = removal.previewed(Effect.DEAD_LETTERS);
+            done = removal.survey(counts ->
+                            count(queue, () -> queue.count().thenApply(all -> Math.min(all, previewed)), counts))
+                    .compose(covered -> removal.repeat(
+                            Effect.DEAD_LETTERS,
+                            previewed,
+                            max -> onLoop(queue.purgeOldest(max, removal.asOfMillis()))));
         } else {
-            done = removal.survey(counts -> add(queue.count(), counts))
+            done = removal.survey(counts -> count(queue, queue::count, counts))
                     .compose(covered ->
                             removal.isDryRun() ? Future.succeededFuture(0L) : add(queue.purge(), removal.counts()));
         }
@@ -189,7 +193,7 @@ public final class DeadLetterRoutes implements Routes {
             DeadLetterQueue queue, String tenant, @Nullable Long limit, Removal removal) {
         String rest = removal.resumesAfter();
         Long remaining = rest == null ? limit : Long.valueOf(rest);
-        return removal.survey(counts -> add(queue.count(tenant), counts))
+        return removal.survey(counts -> count(queue, () -> queue.count(tenant), counts))
                 .compose(covered -> removal.isDryRun()
                         ? Future.succeededFuture(response(removal, null, null))
                         : onLoop(queue.purgeTenant(tenant, Objects.requireNonNullElse(remaining, Long.MAX_VALUE)))
@@ -205,6 +209,17 @@ public final class DeadLetterRoutes implements Routes {
     private static Purged response(Removal removal, @Nullable Long remaining, @Nullable Long left) {
         Effect effect = removal.finish();
         return new Purged(removal.isDryRun() ? 0 : effect.count(Effect.DEAD_LETTERS), remaining, left, effect);
+    }
+
+    /** Counts dead letters and binds the queue's position. It reads the position first, so that it is never the newer one. */
+    private static Future<?> count(DeadLetterQueue queue, Supplier<CompletableFuture<Long>> letters, Counts counts) {
+        return onLoop(queue.position())
+                .compose(position -> add(letters.get(), counts).map(count -> {
+                    if (count > 0) {
+                        counts.bind(position);
+                    }
+                    return count;
+                }));
     }
 
     private static Future<Long> add(CompletableFuture<Long> letters, Counts counts) {

@@ -86,6 +86,7 @@ final class GroupDeletions {
                 Effect.GROUPS,
                 Effect.MESSAGES,
                 Effect.DEAD_LETTERS);
+        removal.allowNewMessages(request.force());
         groups.find(request.name())
                 .compose(group -> requireNotInFiles(group, true).compose(silent -> backlog(group)
                         .compose(messages -> DeadLetterRoutes.onLoop(
@@ -101,9 +102,9 @@ final class GroupDeletions {
 
     private Future<GroupDeleted> delete(
             GroupDeletion request, DeclaredGroup group, Contents contents, Removal removal, Reply<?> reply) {
-        if (removal.isConfirmed() && !request.force()) {
+        if (removal.isConfirmed()) {
             Counts now = new Counts(List.of());
-            count(group, contents, now);
+            count(contents, now);
             removal.requireCovered(now);
         } else if (!request.force() && contents.messages() + contents.deadLetters() > 0) {
             throw new ApiException(
@@ -118,15 +119,15 @@ final class GroupDeletions {
                         .map(purged -> response(group, new Contents(contents.messages(), purged), missing, removal)));
     }
 
-    /** The messages of a group stay for as long as it has members. */
-    private static void count(DeclaredGroup group, Contents contents, Counts counts) {
+    /** Also counts the messages of a group with members, because they are deleted when the last member leaves. */
+    private static void count(Contents contents, Counts counts) {
         counts.add(Effect.GROUPS, 1);
-        counts.add(Effect.MESSAGES, group.measured().members() == 0 ? contents.messages() : 0);
+        counts.add(Effect.MESSAGES, contents.messages());
         counts.add(Effect.DEAD_LETTERS, contents.deadLetters());
     }
 
     private static GroupDeleted response(DeclaredGroup group, Contents contents, Missing missing, Removal removal) {
-        count(group, contents, removal.counts());
+        count(contents, removal.counts());
         return new GroupDeleted(
                 contents.messages(), group.measured().members(), contents.deadLetters(), missing, removal.finish());
     }

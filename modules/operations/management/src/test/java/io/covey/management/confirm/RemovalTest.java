@@ -143,6 +143,30 @@ class RemovalTest {
     }
 
     @Test
+    void aContinuationExpiresSoonAfterItsSlice() throws Exception {
+        String token = send(200, "dryRun=true").getString("confirm");
+        for (int minutes : new int[] {59, 63}) {
+            nowMillis.set(TimeUnit.MINUTES.toMillis(minutes));
+            token = send(200, "confirm=" + token).getString("next");
+        }
+
+        nowMillis.set(TimeUnit.MINUTES.toMillis(69));
+        send(412, "confirm=" + token);
+
+        assertThat(removed).hasValue(2 * PAGE);
+    }
+
+    @Test
+    void anIncompleteRecountRemovesNothing() throws Exception {
+        String token = send(200, "dryRun=true").getString("confirm");
+        missing = Missing.ofPartitions(List.of(3));
+
+        send(503, "confirm=" + token);
+
+        assertThat(removed).hasValue(0);
+    }
+
+    @Test
     void anIncompletePreviewCannotBeConfirmed() throws Exception {
         missing = Missing.ofPartitions(List.of(3));
 

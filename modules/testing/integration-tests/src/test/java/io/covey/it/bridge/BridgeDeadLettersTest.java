@@ -59,8 +59,12 @@ class BridgeDeadLettersTest {
                         .doesNotContain("x/1");
 
                 mosquitto.stop(); // the replayed messages stay in the bridge's queue
+                String outdated = new JsonObject(covey("--purge", "--dry-run", "--json"))
+                        .getJsonObject("effect")
+                        .getString("confirm");
                 assertThat(covey("--replay", "--limit=230")).contains("230 dead letters replayed");
                 awaitCounts(node, 230, 20);
+                assertThat(node.delete(PATH + "?confirm=" + outdated)).contains("other ones than in the dry run");
                 assertThat(node.delete("/api/v1/sessions?match=*")).contains("\"ended\" : 0");
                 node.post("/api/v1/clients/actions?clientId=*&state=offline", "{\"action\": \"end\"}");
                 node.post("/api/v1/clients/actions?clientId=hub", "{\"action\": \"purge\"}");

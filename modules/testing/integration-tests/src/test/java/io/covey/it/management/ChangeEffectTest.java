@@ -208,7 +208,8 @@ class ChangeEffectTest {
             Wire leaver = probe.accepted(as(probe, "leaver", "leaver"));
 
             covey(0, NamedClient.PASSWORD, "users", "add", "mover", "--password-stdin");
-            covey(0, "another password", "users", "add", "leaver", "--password-stdin");
+            assertThat(covey(0, "another password", "users", "add", "leaver", "--password-stdin"))
+                    .contains("replaced the password of the existing user leaver");
             leaver.refused(NOT_AUTHORIZED);
             awaitMethod(probe, mover, "stored-users");
 
