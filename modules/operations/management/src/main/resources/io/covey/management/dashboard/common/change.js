@@ -27,6 +27,17 @@ import {Applied, Dialog, Failure, useWork} from './parts.js';
  * @property {unknown} [children] the fields of the form
  */
 
+/**
+ * The second click of a double click would confirm a review that nobody has read.
+ *
+ * @param {MouseEvent} event
+ */
+function ignoreDoubleClick(event) {
+  if (event.detail > 1) {
+    event.preventDefault();
+  }
+}
+
 /** @param {ChangeProperties & {close: () => void}} properties */
 export function ChangeDialog({text, title = text, confirm = t('common.save'), kind = '', send, review, reviewFirst, outcome, done, close, children}) {
   const work = useWork(send);
@@ -71,7 +82,7 @@ export function ChangeDialog({text, title = text, confirm = t('common.save'), ki
         ${failure && html`<${Failure} failure=${failure} />`}
         <div class="actions">
           ${(!reviewFirst || preview.result || failure) && html`<button class=${kind.includes('danger') || isAsking ? 'main danger' : 'main'}
-            disabled=${work.busy || preview.busy}>${isAsking ? t('effect.apply') : confirm}</button>`}
+            disabled=${work.busy || preview.busy} onClick=${ignoreDoubleClick}>${isAsking ? t('effect.apply') : confirm}</button>`}
           <button type="button" onClick=${work.failure ? finish : close}>${t('common.cancel')}</button>
         </div>
       </form>`}

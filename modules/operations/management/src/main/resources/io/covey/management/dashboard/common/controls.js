@@ -83,10 +83,10 @@ export function Duration({label, name, initial, placeholder, hint, set}) {
     setEntered({amount: count, unit: length});
     set?.(seconds(count, length));
   };
-  return html`<${Field} label=${label} hint=${hint}><span class="duration">
+  return html`<${Field} label=${label} hint=${hint}><div class="duration">
     <input type="number" min="1" value=${amount} placeholder=${placeholder} onInput=${(/** @type {any} */ event) => change(event.target.value, unit)} />
     <select aria-label=${t('common.unit')} value=${unit} onChange=${(/** @type {any} */ event) => change(amount, Number(event.target.value))}>
-      ${TIME_UNITS.map((length) => html`<option value=${length}>${timeUnit(length)}</option>`)}</select></span><//>
+      ${TIME_UNITS.map((length) => html`<option value=${length}>${timeUnit(length)}</option>`)}</select></div><//>
     ${name && html`<input type="hidden" name=${name} value=${seconds(amount, unit)} />`}`;
 }
 
