@@ -62,7 +62,9 @@ class ReadmeConfigurationTest {
                 .replaceAll("(?m)^#(?! \\S)", "")
                 .replace("/etc/covey/covey.crt", resource("/listener.crt"))
                 .replace("/etc/covey/covey.key", resource("/listener.key") + "\n    key-password: secret")
-                .replace(": SECRET ", ": 0123456789abcdef "); // a node does not take the word that stands there
+                .replace(
+                        ": SECRET ",
+                        ": " + "0123456789abcdef".repeat(4) + " "); // a node does not take the word that stands there
         for (String name : List.of("passwords", "acl", "operators")) {
             Path file = Files.writeString(directory.resolve(name), "");
             assertThat(suggested).contains(": /etc/covey/" + name + "\n");

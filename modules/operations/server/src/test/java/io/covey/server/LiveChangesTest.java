@@ -247,6 +247,9 @@ class LiveChangesTest {
         assertThat(before.respondsToPing()).isTrue();
 
         node.reload();
+        assertThat(reasonOf(node.port(), "anna")).isEqualTo(NOT_AUTHORIZED);
+
+        node.reload("access.allow-without-rules=true");
         assertThat(reasonOf(node.port(), "anna")).isZero();
     }
 

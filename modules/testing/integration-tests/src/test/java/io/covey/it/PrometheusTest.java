@@ -127,6 +127,7 @@ class PrometheusTest {
                 "covey_plugin_slow_function_calls_total",
                 "covey_plugin_events_total",
                 "covey_storage_failures_total",
+                "covey_password_rehashes_total", // only after the first rehash
                 "covey_certificate_expiry_seconds", // TlsTest
                 "covey_revocation_list_expiry_seconds", // TlsOptionsTest
                 "covey_health_findings", // a healthy node has no series
