@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ClusterSimulationTest {
     private static final long FIRST = Long.getLong("covey.sim.first", 1);
     private static final int SEEDS =
-            Integer.getInteger("covey.sim.seeds", Boolean.getBoolean("covey.sample") ? 30 : 250);
+            Integer.getInteger("covey.sim.seeds", Boolean.getBoolean("covey.sample") ? 32 : 250);
     private static final int TAMPERED_SEEDS_MAX = 200;
 
     @Test
