@@ -133,9 +133,9 @@ class RemovalTest {
         send(400, "confirm=x");
         send(400, "confirm=e30");
         send(400, confirm + "&dryRun=true");
-        size++;
+        size = 36;
         send(412, confirm);
-        size--;
+        size = 35;
         nowMillis.set(TimeUnit.MINUTES.toMillis(61));
         send(412, confirm);
 

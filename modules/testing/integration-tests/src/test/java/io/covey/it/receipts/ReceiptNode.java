@@ -93,9 +93,10 @@ final class ReceiptNode {
                         URI.create("http://127.0.0.1:" + process.managementPort() + "/api/v1/publish/wait")))
                 .header("Content-Type", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofString(json.replace('\'', '"')));
-        return HTTP.sendAsync(
-                        (headers.length == 0 ? request : request.headers(headers)).build(),
-                        HttpResponse.BodyHandlers.ofString())
+        for (int i = 0; i < headers.length; i += 2) {
+            request.setHeader(headers[i], headers[i + 1]);
+        }
+        return HTTP.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
                 .thenApply(response -> response.statusCode() + " "
                         + new JsonObject(response.body()).encode().replace('"', '\''));
     }

@@ -11,6 +11,7 @@ import io.covey.it.Wire;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.net.URLConnection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -194,7 +195,9 @@ class ResponseWaitsTest {
     @Test
     void aLiveStreamDecidesNoWait() throws Exception {
         URI uri = URI.create("http://127.0.0.1:" + node.process.managementPort() + "/api/v1/subscribe?filter=watched");
-        try (InputStream stream = uri.toURL().openStream()) {
+        URLConnection connection = uri.toURL().openConnection();
+        connection.setRequestProperty("Authorization", "Bearer " + node.process.token());
+        try (InputStream stream = connection.getInputStream()) {
             assertThat(stream.read()).isPositive();
             assertThat(node.await("{'topic': 'watched'}").get()).contains("no_subscribers");
         }

@@ -36,6 +36,7 @@ public final class FixtureNodes {
                 directory.resolve("data"),
                 "mqtt.shared.groups=hashed=hash-topic",
                 "auth.allow-anonymous=true",
+                "access.allow-without-rules=true", // the upgrade step for anonymous clients beside a role
                 "sinks.hook.type=http",
                 "sinks.hook.url=http://127.0.0.1:24990",
                 "sinks.hook.sql=SELECT * FROM \"unused\"",

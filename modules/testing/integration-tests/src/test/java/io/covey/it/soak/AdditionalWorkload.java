@@ -47,7 +47,7 @@ final class AdditionalWorkload {
         tenant();
         preparedSessions();
         kafkaSink();
-        site.cluster.configure("access.rules", "allow subscribe " + EVENTS + "; allow all");
+        site.cluster.configure("access.rules", "allow subscribe " + EVENTS + "; " + SoakSite.OPEN_ACL);
         try (Wire observer = SoakPreparedSessions.connect(site, 0, "observer")) {
             observer.subscribe(EVENTS, 2).disconnect();
         }

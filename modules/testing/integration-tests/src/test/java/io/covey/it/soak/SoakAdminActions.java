@@ -58,13 +58,13 @@ final class SoakAdminActions {
                 .anyMatch(consumer -> consumer.clientId.equals(restricted) && consumer.isSubscribed()));
         long drops = site.ledger.reportedDrops("not_authorized");
         site.ledger.setDenied(restricted, true);
-        site.cluster.configure("access.rules", "deny subscribe " + restricted + "\\nallow all");
+        site.cluster.configure("access.rules", "deny subscribe " + restricted + "; " + SoakSite.OPEN_ACL);
         site.tasks.await("the ACL denies a delivery", () -> site.ledger.reportedDrops("not_authorized") > drops);
-        site.cluster.configure("access.rules", "allow all");
+        site.cluster.configure("access.rules", SoakSite.OPEN_ACL);
         site.ledger.setDenied(restricted, false);
     }
 
-    /** Changes the rules of the stored user, which disconnects all of its clients. */
+    /** Changes the rules of the stored user, which applies them to all of its connected clients. */
     static void changeUser(SoakSite site) {
         site.cluster.storeUser(SoakClients.USER, "deny publish unused/" + site.random.nextInt(1_000_000));
     }

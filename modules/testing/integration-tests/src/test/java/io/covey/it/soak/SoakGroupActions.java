@@ -44,14 +44,14 @@ final class SoakGroupActions {
         site.clients.groups.forEach(group -> group.setFirstRevoked(true));
         members.forEach(member -> member.setRevoked(true));
         long revokedNanos = System.nanoTime();
-        site.cluster.configure("access.rules", rules + "allow all");
+        site.cluster.configure("access.rules", rules + SoakSite.OPEN_ACL);
         site.sleepBetween(1_500, 3_000);
         awaitDelivery(site);
         reconnectTransientMembers(site, members);
         if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - revokedNanos) >= SoakGroup.LONG_DENIAL_MILLIS) {
             site.clients.groups.forEach(SoakGroup::allowOvertakingAfterLongDenial);
         }
-        site.cluster.configure("access.rules", "allow all");
+        site.cluster.configure("access.rules", SoakSite.OPEN_ACL);
         awaitSubscribed(site, members);
         members.forEach(member -> member.setRevoked(false));
         site.clients.groups.forEach(group -> group.setFirstRevoked(false));

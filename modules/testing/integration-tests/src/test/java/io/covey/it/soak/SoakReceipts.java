@@ -26,7 +26,7 @@ final class SoakReceipts {
             site.log("  skipped, because the run has its own distribution");
             return;
         }
-        site.cluster.configure("access.rules", "allow subscribe $events/#; allow all");
+        site.cluster.configure("access.rules", "allow subscribe $events/#; " + SoakSite.OPEN_ACL);
         try (Wire observer = connect(site, "observer")) {
             observer.subscribe("$events/message_acked", 2)
                     .subscribe("$events/delivery_dropped", 2)
@@ -62,7 +62,7 @@ final class SoakReceipts {
             observer.quiet().disconnect();
         }
         delete(site, "*");
-        site.cluster.configure("access.rules", "allow all");
+        site.cluster.configure("access.rules", SoakSite.OPEN_ACL);
     }
 
     private static Set<String> queueCommands(SoakSite site) throws IOException {

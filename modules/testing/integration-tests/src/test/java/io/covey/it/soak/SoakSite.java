@@ -25,6 +25,9 @@ import org.jspecify.annotations.NullMarked;
 /** Everything that a soak run operates: the cluster, the systems around it, the clients and the ledger. */
 @NullMarked
 final class SoakSite {
+    /** A declared group needs its own rule. */
+    static final String OPEN_ACL = "allow subscribe $share/#; allow all";
+
     final MessageLedger ledger = new MessageLedger(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     final SoakTasks tasks = new SoakTasks(ledger);
     final SoakClients clients = new SoakClients();
@@ -126,7 +129,7 @@ final class SoakSite {
         remote.awaitReady();
         cluster.awaitHealthy();
         cluster.storeUser(SoakClients.USER, "deny publish unused");
-        cluster.configure("access.rules", "allow all");
+        cluster.configure("access.rules", OPEN_ACL);
         tasks.await("the bridge has subscribed", () -> NodeMetrics.of(remote).sum("mqtt_subscriptions") > 0);
         new SoakWorkload(this, random).draw();
     }
