@@ -44,7 +44,9 @@ final class Restrictions {
                 case "tmpfs", "cap_drop", "security_opt" ->
                     ((JsonArray) value)
                             .forEach(each -> options.add("--" + setting.getKey().replace('_', '-') + "=" + each));
-                default -> assertThat(setting.getKey()).isIn("image", "restart", "depends_on", "stop_grace_period");
+                default ->
+                    assertThat(setting.getKey())
+                            .isIn("image", "entrypoint", "command", "restart", "depends_on", "stop_grace_period");
             }
         });
         return options;
