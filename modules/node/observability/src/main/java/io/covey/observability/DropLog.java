@@ -85,7 +85,8 @@ final class DropLog {
         if (drop.cause() == DropReport.Cause.CLEAN_START) {
             addCleanStart(drop, nowNanos);
         }
-        if (drop.receiver().startsWith("$share/")) {
+        // A later group with the same filter would inherit the backlog of an ended one as its drops.
+        if (drop.receiver().startsWith("$share/") && drop.cause() != DropReport.Cause.GROUP_ENDED) {
             countForGroup(drop);
         }
         DropExplanation explanation = DropExplanation.of(drop, limits);

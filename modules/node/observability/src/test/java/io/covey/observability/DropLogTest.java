@@ -57,6 +57,15 @@ class DropLogTest {
     }
 
     @Test
+    void theBacklogOfAnEndedGroupIsNotCountedAsItsDrops() {
+        log.add(full("$share/g/t", 2), 0);
+        log.add(new DropReport("$share/g/t", Cause.GROUP_ENDED, 0, "t", 5), 1);
+
+        assertThat(log.groupDrops()).containsEntry("$share/g/t", 2L);
+        assertThat(sum("count=")).isEqualTo(7);
+    }
+
+    @Test
     void causesOfOneReasonDoNotShareALine() {
         log.add(new DropReport("c", Cause.DELAYED_REJECTED, 0, "a", 1), 0);
         log.add(new DropReport("c", Cause.DELAYED_NOT_RETAINED, 0, "b", 1), 1);

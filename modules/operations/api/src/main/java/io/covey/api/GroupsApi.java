@@ -32,8 +32,10 @@ public final class GroupsApi {
             .id("putGroupsName")
             .summary("Declare a group, or change its settings")
             .description("The settings become runtime overrides of groups.NAME; omitted ones keep their values. The"
-                    + " group collects every message that is published after the response.")
+                    + " group collects every message that is published after the response. With the header"
+                    + " If-None-Match: *, a configured group is not changed.")
             .error(409, "The request changes the filter, share or tenant of a group, or the format version is below 12")
+            .error(412, "The group is configured despite If-None-Match")
             .build(DeclareRequest.class, GroupDeclared.class);
 
     public static final Endpoint<GroupDeletion, GroupDeleted> DELETE = Endpoint.delete("/api/v1/groups/{name}")

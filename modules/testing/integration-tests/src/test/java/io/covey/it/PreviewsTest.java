@@ -8,6 +8,8 @@ import io.covey.it.group.GroupClients;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -16,6 +18,7 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Previews each destructive action on one node, changes the data, and confirms it on another node. */
 @NullMarked
@@ -150,7 +153,58 @@ class PreviewsTest {
             publish("pw", 2);
 
             assertThat(confirm(2, "groups delete pw", preview)).contains("5 messages instead of 3");
-            confirm(0, "groups delete pw --with-new-messages", preview);
+            JsonObject deleted = new JsonObject(confirm(0, "groups delete pw --with-new-messages --json", preview));
+            assertThat(deleted.getLong("messages")).isEqualTo(5);
+            assertThat(count(deleted.getJsonObject("effect"), "messages")).isZero();
+        }
+    }
+
+    private void joinAndGoOffline(String clientId, String group) throws Exception {
+        GroupClients.connect(one, Mqtt.V5, new ConnectBytes(Mqtt.V5, clientId).persistent())
+                .subscribe(group, 1)
+                .drop();
+        Waiting.until("the client is offline", () -> one.isAway(clientId));
+    }
+
+    @Test
+    void theBacklogOfAnUndeclaredGroupIsCountedWithItsLastMember() throws Exception {
+        joinAndGoOffline("pu-1", "$share/pu/pu");
+        joinAndGoOffline("pu-2", "$share/pu/pu");
+        JsonObject empty = preview("sessions pu-* --delete");
+        publish("pu", 4);
+
+        assertThat(confirm(2, "sessions pu-* --delete", empty)).contains("4 messages instead of 0");
+        assertThat(count(preview("sessions pu-* --delete"), "messages")).isEqualTo(4);
+        assertThat(count(preview("sessions pu-1* --delete"), "messages")).isZero();
+        assertThat(one.post("/api/v1/clients/actions?clientId=pu-*&dryRun=true", "{\"action\": \"delete\"}"))
+                .contains("\"messages\":4");
+        assertThat(covey(0, one, "kick pu-1 --delete")).contains("(0 messages)");
+        Waiting.until("one member is left", () -> one.get("/api/v1/subscriptions/groups?contains=pu/pu")
+                .contains("\"members\":1"));
+        assertThat(count(preview("client pu-2 --unsubscribe $share/pu/pu"), "messages"))
+                .isEqualTo(4);
+        assertThat(count(preview("kick pu-2 --delete"), "messages")).isEqualTo(4);
+        assertThat(preview("kick pu-2").getJsonObject("counts").fieldNames()).containsExactly("clients");
+
+        covey(0, one, "groups declare pu --filter pu");
+        assertThat(count(preview("sessions pu-* --delete"), "messages")).isZero();
+        covey(0, one, "groups delete pu --force");
+        assertThat(confirm(0, "sessions pu-* --delete", preview("sessions pu-* --delete")))
+                .contains("4 messages");
+    }
+
+    @Test
+    void aDisconnectCountsTheBacklogOfATransientLastMember() throws Exception {
+        try (Wire worker = GroupClients.connect(one, Mqtt.V5, "pt-worker").subscribe("$share/pt/pt", 1)) {
+            publish("pt", 3);
+            worker.next(Packet.PUBLISH);
+            JsonObject preview = preview("kick pt-worker");
+            assertThat(count(preview, "messages")).isEqualTo(3);
+            assertThat(count(preview("kick pt-worker --delete"), "messages")).isEqualTo(3);
+            publish("pt", 1);
+            assertThat(confirm(2, "kick pt-worker", preview)).contains("4 messages instead of 3");
+            assertThat(confirm(0, "kick pt-worker --with-new-messages", preview))
+                    .contains("(4 messages)");
         }
     }
 
@@ -275,6 +329,17 @@ class PreviewsTest {
         assertThat(confirm(2, "groups delete pg", outdated)).contains("4 messages instead of 0");
         assertThat(confirm(0, "groups delete pg", preview("groups delete pg")))
                 .contains("2 dead letters and 4 messages");
+    }
+
+    @Test
+    void anImportIsPreviewed(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(
+                directory.resolve("state.yaml"),
+                "settings: {mqtt.queue.messages: 77}\nroles: {pi: [allow all a]}\nbans: []\n");
+
+        assertThat(covey(0, one, "configuration --import " + file + " --dry-run"))
+                .contains("would change mqtt.queue.messages", "not predicted: roles\n");
+        assertThat(one.get("/api/v1/roles")).doesNotContain("allow all a");
     }
 
     @Test

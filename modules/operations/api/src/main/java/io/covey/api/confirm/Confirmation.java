@@ -24,7 +24,7 @@ public record Confirmation(
 
     /** The description of the parameter {@code withNewMessages}. */
     public static final String WITH_NEW_MESSAGES =
-            "also remove the messages that have reached the previewed sessions since the dry run";
+            "also remove the messages that have reached the previewed sessions and groups since the dry run";
 
     /** Confirms a dry run, or continues after a slice. */
     public static Confirmation of(String token) {

@@ -166,8 +166,12 @@ public final class ClientCommands {
         @Option(names = "--no-owner", description = "give the session to the next user who connects with its client id")
         boolean noOwner;
 
+        @Mixin
+        ConfirmOptions confirm = new ConfirmOptions();
+
         @Override
         public Integer call() throws InterruptedException {
+            confirm.requireAction(unsubscribe != null, "--unsubscribe");
             if (Stream.of(subscribe, unsubscribe, owner)
                                     .filter(Objects::nonNull)
                                     .count()
@@ -191,7 +195,7 @@ public final class ClientCommands {
                 return act(this, clientId, ActionRequest.onFilter("subscribe", subscribe, qos), new ConfirmOptions());
             }
             if (unsubscribe != null) {
-                return act(this, clientId, ActionRequest.onFilter("unsubscribe", unsubscribe, 0), new ConfirmOptions());
+                return act(this, clientId, ActionRequest.onFilter("unsubscribe", unsubscribe, 0), confirm);
             }
             ApiResponse<Client> response = client().send(ClientsApi.SHOW, new ClientPath(clientId));
             if (json()) {

@@ -187,7 +187,6 @@ public final class ClusterCommands {
         @Override
         public Integer call() throws InterruptedException {
             if (imported != null) {
-                preview.requireUnused("KEY=VALUE or --reset");
                 return importAll(imported);
             }
             if (reset != null) {
@@ -205,7 +204,7 @@ public final class ClusterCommands {
                 }
             }
             if (changes.isEmpty()) {
-                preview.requireUnused("KEY=VALUE or --reset");
+                preview.requireUnused("KEY=VALUE, --reset or --import");
                 return show();
             }
             if (changes.size() < keys.size()) {
@@ -220,7 +219,17 @@ public final class ClusterCommands {
             if (reset != null || !keys.isEmpty()) {
                 throw new ConfigurationException("--import cannot be combined with --reset or KEY arguments");
             }
-            ApiResponse<StateImported> response = client().sendDocument(ExportApi.IMPORT, ExportFile.read(file));
+            JsonObject document = ExportFile.read(file);
+            return preview.run(
+                    client(),
+                    json(),
+                    ProposedChange.ofSettings(ExportFile.settings(document)),
+                    ExportFile.otherSections(document),
+                    () -> send(document));
+        }
+
+        private int send(JsonObject document) throws InterruptedException {
+            ApiResponse<StateImported> response = client().sendDocument(ExportApi.IMPORT, document);
             List<String> ignored = response.value().ignored();
             if (ignored != null) {
                 System.err.println(

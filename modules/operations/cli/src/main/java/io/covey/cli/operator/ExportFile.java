@@ -3,11 +3,15 @@ package io.covey.cli.operator;
 import io.covey.config.ConfigurationException;
 import io.covey.config.TextFile;
 import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.api.Load;
@@ -48,6 +52,23 @@ final class ExportFile {
         } catch (YamlEngineException | DecodeException invalid) {
             throw new ConfigurationException("--import: " + file + " is neither valid YAML nor valid JSON");
         }
+    }
+
+    /** Returns the settings of an export. A malformed section has none, and the import rejects it. */
+    static Map<String, String> settings(JsonObject export) {
+        Map<String, String> settings = new LinkedHashMap<>();
+        if (export.getValue("settings") instanceof JsonObject section) {
+            section.forEach(setting -> settings.put(setting.getKey(), String.valueOf(setting.getValue())));
+        }
+        return settings;
+    }
+
+    /** Returns the names of the sections with users, roles, bans or tokens that are not empty. */
+    static List<String> otherSections(JsonObject export) {
+        return Stream.of("passwordFile", "users", "roles", "bans", "tokens")
+                .filter(name -> !List.of("", new JsonArray(), new JsonObject())
+                        .contains(Objects.requireNonNullElse(export.getValue(name), "")))
+                .toList();
     }
 
     private static JsonObject parseYaml(String text, Path file) {

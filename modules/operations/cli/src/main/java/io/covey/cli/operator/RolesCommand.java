@@ -8,11 +8,14 @@ import io.covey.api.UsersApi.RoleFields;
 import io.covey.api.UsersApi.RoleList;
 import io.covey.api.UsersApi.RolePath;
 import io.covey.api.UsersApi.RoleUpdate;
+import io.covey.api.UsersApi.UserQuery;
+import io.covey.api.confirm.Effect;
 import io.covey.cli.rest.ApiResponse;
 import io.covey.cli.rest.ChangePreview;
 import io.covey.cli.terminal.Table;
 import io.covey.config.ConfigurationException;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -53,10 +56,8 @@ public final class RolesCommand extends AdminCommand {
         if (rules.isEmpty() == (action == Action.SET)) {
             throw new ConfigurationException("the action set requires --rule, and no other action takes it");
         }
-        if (action != Action.SET) {
-            preview.requireUnused("the action set");
-        }
         if (action == Action.LIST) {
+            preview.requireUnused("the action set or delete");
             ApiResponse<RoleList> roles = client().send(UsersApi.LIST_ROLES);
             print(
                     roles,
@@ -76,6 +77,24 @@ public final class RolesCommand extends AdminCommand {
                                                 UsersApi.SAVE_ROLE,
                                                 new RoleUpdate(role, new RoleFields(nonEmpty(rules)))),
                                 "saved the role " + name))
-                : report(client().send(UsersApi.DELETE_ROLE, new RolePath(role)), "deleted the role " + name);
+                : delete(new RolePath(role));
+    }
+
+    /** A role can be deleted only if no user has it, so the deletion affects no client. */
+    private int delete(RolePath role) throws InterruptedException {
+        ChangePreview.Change deletion =
+                () -> report(client().send(UsersApi.DELETE_ROLE, role), "deleted the role " + name);
+        if (!preview.isDryRun()) {
+            return deletion.make();
+        }
+        client().send(UsersApi.SHOW_ROLE, role); // fails if there is no such role
+        long users = client().send(UsersApi.LIST, new UserQuery(null, 1, null, role.role()))
+                .value()
+                .total();
+        if (users > 0) {
+            throw new ConfigurationException("the role '" + name + "' has " + Effect.describe(Effect.USERS, users)
+                    + "; remove it from all users first");
+        }
+        return preview.run(json(), Map.of(Effect.ROLES, 1L), deletion);
     }
 }

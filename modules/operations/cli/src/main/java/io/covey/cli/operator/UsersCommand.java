@@ -2,6 +2,10 @@ package io.covey.cli.operator;
 
 import static io.covey.cli.terminal.Terminal.printable;
 
+import io.covey.api.ClientsApi;
+import io.covey.api.ClientsApi.ClientList;
+import io.covey.api.ClientsApi.ClientQuery;
+import io.covey.api.ClientsApi.ClientSelector;
 import io.covey.api.ConfigurationApi.ProposedChange;
 import io.covey.api.ConfigurationApi.ProposedUser;
 import io.covey.api.UsersApi;
@@ -28,12 +32,15 @@ import io.covey.cli.rest.ChangePreview;
 import io.covey.cli.terminal.Table;
 import io.covey.config.ConfigurationException;
 import io.covey.config.TextFile;
+import io.covey.protocol.topic.Namespace;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -51,6 +58,7 @@ import picocli.CommandLine.Parameters;
 public final class UsersCommand extends AdminCommand {
 
     static final int PAGE_USERS = 20_000;
+    private static final int PAGE_CLIENTS = 1_000;
 
     /** What to do with the users. */
     enum Action {
@@ -166,8 +174,8 @@ public final class UsersCommand extends AdminCommand {
         if (prune && action != Action.IMPORT) {
             throw new ConfigurationException("--prune requires the action import");
         }
-        if (action != Action.IMPORT && action != Action.CHANGE) {
-            preview.requireUnused("the action import or change");
+        if (action != Action.IMPORT && action != Action.CHANGE && action != Action.DELETE) {
+            preview.requireUnused("the action import, change or delete");
         }
         if (confirm != null && !prune) {
             throw new ConfigurationException("--confirm requires --prune");
@@ -176,7 +184,7 @@ public final class UsersCommand extends AdminCommand {
             case LIST -> list();
             case ADD -> add();
             case CHANGE -> change();
-            case DELETE -> report(client().send(UsersApi.DELETE, new UserPath(user())), "deleted the user " + name);
+            case DELETE -> delete();
             case RESET -> report(client().send(UsersApi.RESET, new UserPath(user())), "reset the user " + name);
             case IMPORT -> importAll(Path.of(required(name, "a password, CSV, JSON or YAML file")));
         };
@@ -298,6 +306,49 @@ public final class UsersCommand extends AdminCommand {
                         ProposedChange.of(new ProposedUser(user, fields.rules(), fields.roles(), fields.attributes())),
                         save)
                 : save.make();
+    }
+
+    private int delete() throws InterruptedException {
+        UserPath user = new UserPath(user());
+        ChangePreview.Change deletion = () -> report(client().send(UsersApi.DELETE, user), "deleted the user " + name);
+        if (!preview.isAwaited()) {
+            return deletion.make();
+        }
+        if (preview.isDryRun()) {
+            client().send(UsersApi.SHOW, user); // fails if there is no such user
+        }
+        return preview.run(
+                json(), new TreeMap<>(Map.of(Effect.USERS, 1L, Effect.CLIENTS, countClients(user.user()))), deletion);
+    }
+
+    /** Counts the connected clients of a user. The search also finds longer names, so its results are compared again. */
+    private long countClients(String user) throws InterruptedException {
+        String tenant = Namespace.tenantOf(user);
+        String local = Namespace.local(user);
+        String pattern = local.replaceAll("[\\\\*].*", "") + "*";
+        long count = 0;
+        String after = null;
+        do {
+            ClientList page = findConnected(pattern, tenant, PAGE_CLIENTS, after);
+            count += page.clients().stream()
+                    .filter(each -> local.equals(each.contact().user()))
+                    .count();
+            after = page.next();
+        } while (after != null);
+        if (!findConnected("[redacted]", tenant, 1, null).clients().isEmpty()) {
+            System.err.println("covey: some clients have redacted user names, and are not counted");
+        }
+        return count;
+    }
+
+    private ClientList findConnected(String user, String tenant, int max, @Nullable String after)
+            throws InterruptedException {
+        ClientSelector selector = new ClientSelector(
+                null, user, null, null, null, "connected", null, null, null, tenant.isEmpty() ? null : tenant);
+        ClientList page = client().send(ClientsApi.LIST, new ClientQuery(selector, max, after, null, false))
+                .value();
+        reportMissing(page.missing());
+        return page;
     }
 
     private int reportSaved(ApiResponse<UserSaved> response, String done) {

@@ -7,10 +7,17 @@ import io.covey.api.ConfigurationApi.AffectedClient;
 import io.covey.api.ConfigurationApi.ChangeEffect;
 import io.covey.api.ConfigurationApi.PreviewRequest;
 import io.covey.api.ConfigurationApi.ProposedChange;
+import io.covey.api.binding.ApiJson;
+import io.covey.api.confirm.Effect;
 import io.covey.config.ConfigurationException;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import java.io.Console;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** Reports the effect of a change of settings or rules before it is made, and on a terminal asks whether to make a harmful one. */
@@ -54,6 +61,18 @@ public final class ChangePreview {
     /** Reports the effect, and then makes the change unless this is a dry run or the operator declines. Returns the exit status. */
     public int run(ManagementClient client, boolean json, ProposedChange proposed, Change change)
             throws InterruptedException {
+        return run(client, json, proposed, List.of(), change);
+    }
+
+    /**
+     * Reports the effect of a change that consists of more than a node can preview, and then makes it unless this is a dry
+     * run or the operator declines. Returns the exit status.
+     *
+     * @param notEvaluated names the other parts of the change
+     */
+    public int run(
+            ManagementClient client, boolean json, ProposedChange proposed, List<String> notEvaluated, Change change)
+            throws InterruptedException {
         ApiResponse<ChangeEffect> response;
         try {
             response = client.send(
@@ -68,35 +87,78 @@ public final class ChangePreview {
             System.err.println("covey: the effect could not be previewed: " + failed.getMessage());
             return status;
         }
+        if (!notEvaluated.isEmpty()) {
+            JsonObject extended = response.json()
+                    .copy()
+                    .put(
+                            "notEvaluated",
+                            new JsonArray(Stream.concat(response.value().notEvaluated().stream(), notEvaluated.stream())
+                                    .toList()));
+            response = new ApiResponse<>(ApiJson.read(extended, ChangeEffect.class), extended);
+        }
         ChangeEffect effect = response.value();
         if (dryRun) {
             return reportDryRun(json, response);
         }
-        // The change itself reports its errors and warnings.
         describe(effect).forEach(line -> System.err.println("covey: " + line));
-        Console terminal = System.console();
-        boolean isHarmful = !effect.examples().isEmpty()
-                || effect.droppedMessages() > 0
-                || !effect.complete()
-                || !effect.notEvaluated().isEmpty();
-        if (isHarmful
-                && terminal != null
-                && !yes
-                && !String.valueOf(terminal.readLine("Apply the change? [y/N] "))
-                        .strip()
-                        .matches("(?i)y(es)?")) {
-            System.err.println("covey: nothing was changed");
-            return INCOMPLETE;
+        if (!isAwaited() || !needsConfirmation(effect)) {
+            return change.make(); // reports its errors and warnings itself
         }
-        return change.make();
+        printProblems(effect);
+        return ask(change);
     }
 
-    private static int reportDryRun(boolean json, ApiResponse<ChangeEffect> response) {
-        ChangeEffect effect = response.value();
+    /**
+     * Reports what a deletion would affect, and on a terminal asks before it disconnects clients. Returns the exit status.
+     * Call it only if the effect {@link #isAwaited}.
+     */
+    public int run(boolean json, Map<String, Long> counts, Change deletion) throws InterruptedException {
+        Effect effect = new Effect(counts, null, null);
+        String text = "this would affect " + Effect.describe(counts);
+        if (dryRun) {
+            System.out.println(
+                    json
+                            ? ApiJson.format(JsonObject.of("effect", ApiJson.toJson(effect)))
+                            : "dry run, nothing was changed; " + text);
+            return 0;
+        }
+        if (effect.count(Effect.CLIENTS) == 0) {
+            return deletion.make();
+        }
+        System.err.println("covey: " + text);
+        return ask(deletion);
+    }
+
+    static boolean needsConfirmation(ChangeEffect effect) {
+        return !effect.examples().isEmpty()
+                || effect.droppedMessages() > 0
+                || !effect.complete()
+                || !effect.notEvaluated().isEmpty()
+                || !effect.failed().isEmpty()
+                || !effect.warnings().isEmpty();
+    }
+
+    private static int ask(Change change) throws InterruptedException {
+        Console terminal = Objects.requireNonNull(System.console());
+        if (String.valueOf(terminal.readLine("Apply the change? [y/N] "))
+                .strip()
+                .matches("(?i)y(es)?")) {
+            return change.make();
+        }
+        System.err.println("covey: nothing was changed");
+        return INCOMPLETE;
+    }
+
+    private static void printProblems(ChangeEffect effect) {
         effect.failed()
                 .forEach(each -> System.err.println(
                         "covey: " + each.node() + " would reject the change: " + printable(each.error())));
         effect.warnings().forEach(warning -> System.err.println("covey: warning: " + printable(warning)));
+    }
+
+    private static int reportDryRun(boolean json, ApiResponse<ChangeEffect> response) {
+        ChangeEffect effect = response.value();
+        printProblems(effect);
         if (json) {
             System.out.println(response.text());
         } else if (!effect.nodes().isEmpty()) {

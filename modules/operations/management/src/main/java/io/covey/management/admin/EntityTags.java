@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The versions of users, roles and settings, for optimistic concurrency control with ETag and If-Match. A version
  * covers a secret only by the time of its change, because the read role could otherwise guess the secret offline.
  */
-final class EntityTags {
+public final class EntityTags {
     private static final int PRECONDITION_FAILED = 412;
     private static final int VERSION_BYTES = 8;
 
@@ -62,7 +62,7 @@ final class EntityTags {
     }
 
     /** Returns whether the request has {@code If-None-Match: *}, so that it may only create its subject. */
-    static boolean createsOnly(RoutingContext context) {
+    public static boolean createsOnly(RoutingContext context) {
         String header = context.request().getHeader(HttpHeaders.IF_NONE_MATCH);
         if (header != null && !header.strip().equals("*")) {
             throw new ApiException("If-None-Match must be *");
@@ -71,7 +71,7 @@ final class EntityTags {
     }
 
     /** Fails with status 412 if the subject of a request that may only create it exists. */
-    static void requireAbsent(boolean exists, String subject) {
+    public static void requireAbsent(boolean exists, String subject) {
         if (exists) {
             throw new ApiException(
                     PRECONDITION_FAILED,

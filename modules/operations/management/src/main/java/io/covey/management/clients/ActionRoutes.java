@@ -7,6 +7,7 @@ import io.covey.api.ClientsApi.SingleAction;
 import io.covey.api.Missing;
 import io.covey.api.confirm.Confirmation;
 import io.covey.api.confirm.Effect;
+import io.covey.broker.operator.SessionReport;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionFilter;
 import io.covey.management.clients.ClientActions.Target;
@@ -15,8 +16,11 @@ import io.covey.management.confirm.Removal;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.Reply;
 import io.covey.management.query.ClusterTime;
+import io.covey.management.query.Rankings;
 import io.covey.management.query.RunningBroker;
 import io.covey.observability.Health;
+import io.covey.protocol.topic.TopicFilters;
+import io.covey.routing.Subscription;
 import io.covey.rpc.QueryDeadline;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -24,7 +28,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.LongConsumer;
+import java.util.function.BiConsumer;
 
 /** The routes that run an action on one client, or on all that match a filter. Confined to the management event loop. */
 final class ActionRoutes {
@@ -33,13 +37,21 @@ final class ActionRoutes {
     private final ClientActions actions;
     private final ClientPages pages;
     private final ClientDetails details;
+    private final Rankings rankings;
     private final Health health;
 
-    ActionRoutes(RunningBroker broker, ClientActions actions, ClientPages pages, ClientDetails details, Health health) {
+    ActionRoutes(
+            RunningBroker broker,
+            ClientActions actions,
+            ClientPages pages,
+            ClientDetails details,
+            Rankings rankings,
+            Health health) {
         this.broker = broker;
         this.actions = actions;
         this.pages = pages;
         this.details = details;
+        this.rankings = rankings;
         this.health = health;
     }
 
@@ -56,8 +68,9 @@ final class ActionRoutes {
     }
 
     private static void allowNewMessages(Removal removal, ClientAction action, boolean allowed) {
-        if (allowed && !action.takesMessages()) {
-            throw new ApiException("withNewMessages applies only to the actions end, purge and move");
+        if (allowed && !action.takesMessages() && !action.mayEndMemberships()) {
+            throw new ApiException(
+                    "withNewMessages applies only to the actions end, purge, move and disconnect, and to unsubscribe from a group");
         }
         removal.allowNewMessages(allowed);
     }
@@ -67,19 +80,42 @@ final class ActionRoutes {
         String clientId = request.clientId();
         Removal removal = removal(reply, request.confirmation(), action, List.of("client", clientId), clientId);
         allowNewMessages(removal, action, request.withNewMessages());
-        LongConsumer run = messages -> {
-            Page<Target> only = new Page<>(List.of(new Target(clientId, messages, -1)), null, Missing.NONE);
-            new ClientSelection(actions, action, removal, after -> Future.succeededFuture(only), false)
-                    .run("")
+        BiConsumer<Target, List<String>> run = (target, shared) -> {
+            Page<Target> only = new Page<>(List.of(target), null, Missing.NONE);
+            GroupBacklogs groups = new GroupBacklogs(rankings, removal.scan());
+            // Only the action on a member depends on the partitions of groups.
+            Future<?> read = shared.stream().anyMatch(group -> action.endsMembership(target, group))
+                    ? groups.read(group -> group.members() == 1 && shared.contains(group.filter()))
+                    : Future.succeededFuture();
+            read.compose(backlogs -> new ClientSelection(
+                                    actions, action, removal, after -> Future.succeededFuture(only), groups, false)
+                            .run(""))
                     .onComplete(reply::send, removal::fail);
         };
-        details.ask(reply, clientId, report -> run.accept(messagesOf(report.session(), action)), reason -> {
-            if (action.takesMessages() && (removal.isDryRun() || removal.isConfirmed())) {
-                reply.error(RunningBroker.UNAVAILABLE, reason);
-            } else {
-                run.accept(0); // the client may be connected, although its partition is unavailable
-            }
-        });
+        details.ask(
+                reply, clientId, report -> run.accept(target(report.session(), action), groupsOf(report)), reason -> {
+                    if (action.takesMessages() && (removal.isDryRun() || removal.isConfirmed())) {
+                        reply.error(RunningBroker.UNAVAILABLE, reason);
+                    } else { // the client may be connected, although its partition is unavailable
+                        run.accept(new Target(clientId, 0, -1, 0, false), List.of());
+                    }
+                });
+    }
+
+    private static List<String> groupsOf(SessionReport report) {
+        return report.subscriptions().stream()
+                .map(Subscription::filter)
+                .filter(TopicFilters::isShared)
+                .toList();
+    }
+
+    private static Target target(Result.SessionDescription session, ClientAction action) {
+        return new Target(
+                session.clientId(),
+                messagesOf(session, action),
+                -1,
+                session.queue().droppedByLimit(),
+                session.expirySeconds() == 0);
     }
 
     /** Counts the messages that an action takes. A purge or move leaves those that a connected client is receiving. */
@@ -100,12 +136,17 @@ final class ActionRoutes {
                 removal(reply, request.confirmation(), action, List.of(filter, start), "all matching clients");
         allowNewMessages(removal, action, request.withNewMessages());
         boolean bindsNames = filter.sessions().queued() || filter.sessions().dropped();
-        ClientSelection selection =
-                new ClientSelection(actions, action, removal, after -> read(filter, given, removal, after), bindsNames);
+        GroupBacklogs groups = new GroupBacklogs(rankings, removal.scan());
+        ClientSelection selection = new ClientSelection(
+                actions, action, removal, after -> read(filter, given, removal, after), groups, bindsNames);
         Future<?> unambiguous = given.contains("*") && start.isEmpty()
                 ? SessionSelector.requireUnambiguous(broker, removal, filter.ids())
                 : Future.succeededFuture();
-        unambiguous.compose(checked -> selection.run(start)).onComplete(reply::send, removal::fail);
+        unambiguous
+                .compose(checked ->
+                        action.mayEndMemberships() ? groups.read(group -> true).mapEmpty() : Future.succeededFuture())
+                .compose(read -> selection.run(start))
+                .onComplete(reply::send, removal::fail);
     }
 
     private Future<Page<Target>> read(ClientFilter filter, String pattern, Removal removal, String after) {
@@ -145,6 +186,8 @@ final class ActionRoutes {
                 client.queueMessages(),
                 mustStayOffline && disconnectedAt != null
                         ? Math.max(0, Duration.between(disconnectedAt, now).toMillis())
-                        : -1);
+                        : -1,
+                client.dropped(),
+                Objects.equals(client.expirySeconds(), 0L));
     }
 }

@@ -94,6 +94,30 @@ record ClientAction(Kind kind, @Nullable SubscriptionChange change, String to) {
         return kind == Kind.END || kind == Kind.PURGE || kind == Kind.MOVE;
     }
 
+    /** Returns whether the action can take a client out of a Shared Subscription group. */
+    boolean mayEndMemberships() {
+        return kind == Kind.END
+                || kind == Kind.DISCONNECT
+                || (kind == Kind.UNSUBSCRIBE
+                        && TopicFilters.isShared(
+                                Objects.requireNonNull(change).request().filter()));
+    }
+
+    /** Returns whether the action takes a member out of the group with this filter. */
+    boolean endsMembership(ClientActions.Target member, String group) {
+        return switch (kind) {
+            case END -> true;
+            case DISCONNECT -> member.isTransient();
+            case UNSUBSCRIBE ->
+                Objects.requireNonNull(change)
+                        .scopedTo(member.clientId())
+                        .request()
+                        .filter()
+                        .equals(group);
+            case PURGE, SUBSCRIBE, MOVE, BIND, UNBIND -> false;
+        };
+    }
+
     /** Describes the action for the audit log. */
     String describe() {
         return switch (kind) {

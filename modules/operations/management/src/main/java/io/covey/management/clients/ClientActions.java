@@ -84,19 +84,21 @@ final class ClientActions {
     /**
      * The result of an action.
      *
-     * @param done the number of clients for which it succeeded
+     * @param done the clients for which it succeeded
      * @param failed the first clients for which it failed
      * @param silent the nodes that did not confirm the action
      */
-    record Outcome(int done, List<ClientError> failed, List<String> silent) {}
+    record Outcome(List<Target> done, List<ClientError> failed, List<String> silent) {}
 
     /**
      * A client as it was when it was selected.
      *
      * @param messages the messages that the action would take out of its queue
      * @param offlineMillis for how long it had been offline, if the action applies only while it stays so; otherwise -1
+     * @param dropped the messages that its queue has dropped at its limit
+     * @param isTransient whether its session ends with its connection
      */
-    record Target(String clientId, long messages, long offlineMillis) {}
+    record Target(String clientId, long messages, long offlineMillis, long dropped, boolean isTransient) {}
 
     /** The result of {@link #deleteOffline}. */
     record Deletion(boolean deleted, Missing missing) {}
@@ -162,7 +164,7 @@ final class ClientActions {
                                 withSilent)
                         .next();
             } else if (answers.silent().isEmpty() && !answers.all().isEmpty()) {
-                onComplete.accept(new Outcome(targets.size(), List.of(), List.of()));
+                onComplete.accept(new Outcome(targets, List.of(), List.of()));
             } else {
                 ClientOperation confirm = (Target target, Consumer<@Nullable String> done) ->
                         confirmClosed(target.clientId(), answers.silent(), done);
@@ -257,8 +259,8 @@ final class ClientActions {
         private final ClientOperation step;
         private final Consumer<Outcome> onComplete;
         private final List<ClientError> failed = new ArrayList<>();
+        private final List<Target> done = new ArrayList<>();
         private int running;
-        private int done;
 
         BatchRunner(
                 List<Target> targets,
@@ -277,19 +279,19 @@ final class ClientActions {
             while (running < concurrency && !left.isEmpty() && !removal.scan().isCancelled()) {
                 Target target = left.remove();
                 running++;
-                step.begin(target, error -> finished(target.clientId(), error));
+                step.begin(target, error -> finished(target, error));
             }
             if (running == 0) {
                 onComplete.accept(new Outcome(done, failed, List.of()));
             }
         }
 
-        private void finished(String clientId, @Nullable String error) {
+        private void finished(Target target, @Nullable String error) {
             running--;
             if (error == null) {
-                done++;
+                done.add(target);
             } else if (failed.size() < FAILED_MAX) {
-                failed.add(new ClientError(clientId, error));
+                failed.add(new ClientError(target.clientId(), error));
             }
             next();
         }

@@ -56,13 +56,14 @@ public final class ClientRoutes implements Routes {
             PayloadViews payloads) {
         ClientEndpointLookup endpoints = new ClientEndpointLookup(vertx, broker, clusterRpc, own, health);
         this.pages = new ClientPages(vertx, broker, endpoints, health);
-        this.sorted = new SortedClients(new Rankings(vertx, broker), pages);
+        Rankings rankings = new Rankings(vertx, broker);
+        this.sorted = new SortedClients(rankings, pages);
         this.one = new ClientDetails(broker, endpoints, histories, health, payloads);
         this.counts = new MessageCountLookup(vertx, broker, clusterRpc);
         this.preparation = new PreparationRoutes(vertx, broker);
         ClientActions executor = new ClientActions(vertx, broker, clusterRpc);
-        this.actions = new ActionRoutes(broker, executor, pages, one, health);
-        this.deletions = new SessionDeletions(broker, executor, health);
+        this.actions = new ActionRoutes(broker, executor, pages, one, rankings, health);
+        this.deletions = new SessionDeletions(broker, executor, rankings, health);
     }
 
     @Override

@@ -30,6 +30,7 @@ final class ClientSelection implements Selection<Target> {
     private final ClientAction action;
     private final Removal removal;
     private final Scan.Pages<Target> pages;
+    private final GroupBacklogs groups;
     private final boolean bindsNames;
     private final List<String> first = new ArrayList<>();
     private final List<ClientError> failed = new ArrayList<>();
@@ -42,11 +43,17 @@ final class ClientSelection implements Selection<Target> {
      *     holds only for exactly the previewed clients, and runs in one slice, which knows their names.
      */
     ClientSelection(
-            ClientActions actions, ClientAction action, Removal removal, Scan.Pages<Target> pages, boolean bindsNames) {
+            ClientActions actions,
+            ClientAction action,
+            Removal removal,
+            Scan.Pages<Target> pages,
+            GroupBacklogs groups,
+            boolean bindsNames) {
         this.actions = actions;
         this.action = action;
         this.removal = removal;
         this.pages = pages;
+        this.groups = groups;
         this.bindsNames = bindsNames;
     }
 
@@ -80,8 +87,9 @@ final class ClientSelection implements Selection<Target> {
         boolean sparesNew =
                 removal.isConfirmed() && action.kind() == ClientAction.Kind.PURGE && actions.canBoundPurges();
         if (action.takesMessages() && !sparesNew) {
-            counts.addQueue(target.clientId(), target.messages(), 0);
+            counts.addQueue(target.clientId(), target.messages(), target.dropped());
         }
+        leaveGroups(target, counts);
         if (bindsNames) {
             counts.bind(target.clientId());
             counted.add(Counts.hash(target.clientId()));
@@ -89,6 +97,10 @@ final class ClientSelection implements Selection<Target> {
         if (removal.isDryRun()) {
             list(target);
         }
+    }
+
+    private void leaveGroups(Target target, Counts counts) {
+        groups.leave(target.clientId(), group -> action.endsMembership(target, group), counts);
     }
 
     private void list(Target target) {
@@ -108,7 +120,8 @@ final class ClientSelection implements Selection<Target> {
         Promise<ClientActions.Outcome> done = Promise.promise();
         actions.act(action, targets, removal, done::complete);
         return done.future().onSuccess(outcome -> {
-            removed.add(Effect.CLIENTS, outcome.done());
+            removed.add(Effect.CLIENTS, outcome.done().size());
+            outcome.done().forEach(target -> leaveGroups(target, removed));
             outcome.failed().stream()
                     .limit((long) ClientActions.FAILED_MAX - failed.size())
                     .forEach(failed::add);

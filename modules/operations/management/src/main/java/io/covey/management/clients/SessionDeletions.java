@@ -17,6 +17,7 @@ import io.covey.management.http.ApiException;
 import io.covey.management.http.Reply;
 import io.covey.management.query.ClusterTime;
 import io.covey.management.query.IdPattern;
+import io.covey.management.query.Rankings;
 import io.covey.management.query.RunningBroker;
 import io.covey.observability.Health;
 import io.vertx.core.Future;
@@ -32,11 +33,13 @@ final class SessionDeletions {
 
     private final RunningBroker broker;
     private final ClientActions actions;
+    private final Rankings rankings;
     private final Health health;
 
-    SessionDeletions(RunningBroker broker, ClientActions actions, Health health) {
+    SessionDeletions(RunningBroker broker, ClientActions actions, Rankings rankings, Health health) {
         this.broker = broker;
         this.actions = actions;
+        this.rankings = rankings;
         this.health = health;
     }
 
@@ -73,7 +76,9 @@ final class SessionDeletions {
     private void delete(Removal removal, IdPattern pattern, long offlineMillis, Reply<SessionList> reply) {
         OfflineSessions sessions = new OfflineSessions(removal, pattern, offlineMillis);
         SessionSelector.requireUnambiguous(broker, removal, pattern)
-                .compose(unambiguous -> removal.run(sessions, ""))
+                .compose(unambiguous -> sessions.groups.read(
+                        group -> group.connected() == 0 && (group.members() == 1 || !pattern.isLiteral())))
+                .compose(read -> removal.run(sessions, ""))
                 .map(effect -> {
                     int count = (int) effect.count(Effect.SESSIONS);
                     Missing missing = removal.scan().missing();
@@ -93,11 +98,13 @@ final class SessionDeletions {
         private final Removal removal;
         private final IdPattern pattern;
         private final SessionFilter filter;
+        private final GroupBacklogs groups;
         private final List<SessionSummary> first = new ArrayList<>();
 
         OfflineSessions(Removal removal, IdPattern pattern, long offlineMillis) {
             this.removal = removal;
             this.pattern = pattern;
+            this.groups = new GroupBacklogs(rankings, removal.scan());
             List<String> only = pattern.isLiteral() ? pattern.parts() : List.of();
             this.filter = new SessionFilter(pattern.glob(), only, ConnectionState.AWAY, false, false, offlineMillis);
         }
@@ -117,6 +124,7 @@ final class SessionDeletions {
         public void count(SessionSummary session, Counts counts) {
             counts.add(Effect.SESSIONS, 1);
             counts.addQueue(session.clientId(), session.queueMessages(), session.droppedByQueueLimit());
+            groups.leave(session.clientId(), group -> true, counts);
             if (removal.isDryRun() && first.size() < LISTED) {
                 first.add(session);
             }
@@ -130,7 +138,9 @@ final class SessionDeletions {
                                     new ClientActions.Target(
                                             session.clientId(),
                                             session.queueMessages(),
-                                            now - session.disconnectedAtMillis()),
+                                            now - session.disconnectedAtMillis(),
+                                            session.droppedByQueueLimit(),
+                                            false),
                                     removal)
                             .onSuccess(result -> {
                                 removal.scan().addMissing(result.missing());

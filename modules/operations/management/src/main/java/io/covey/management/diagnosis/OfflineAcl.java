@@ -4,11 +4,13 @@ import io.covey.access.ClientIdentity;
 import io.covey.api.DiagnosisApi.EventDetails;
 import io.covey.api.DiagnosisApi.HistoryEvent;
 import io.covey.auth.AuthenticatorChain;
+import io.covey.broker.spi.Redaction;
 import io.covey.config.AccessKeys;
 import io.covey.config.AuthKeys;
 import io.covey.config.Configuration;
 import io.covey.config.Key;
 import io.covey.config.ListenerKeys;
+import io.covey.config.NodeKeys;
 import io.covey.connection.spi.IsolatedPermissions;
 import io.covey.connection.spi.Permissions;
 import io.covey.protocol.topic.Namespace;
@@ -55,7 +57,9 @@ final class OfflineAcl {
                 facts.publishForbidden = permissions.whyNotPublish(topic);
                 facts.subscribeForbidden = permissions.whyNotSubscribe(topic);
                 facts.receiveForbidden = permissions.whyNotReceive(topic);
-                facts.checkedAs = Objects.requireNonNullElse(last.identity.userName(), "");
+                facts.checkedAs = Redaction.userName(
+                        Objects.requireNonNullElse(last.identity.userName(), ""),
+                        chain.configuration().get(NodeKeys.LOG_HIDE_USER_NAMES));
             }
         });
     }
@@ -76,9 +80,18 @@ final class OfflineAcl {
         if (connected == null) {
             return owner == null ? null : new LastContact(new ClientIdentity(facts.client, owner, "", Map.of()), "");
         }
-        String user = connected.user().isEmpty() ? null : connected.user();
+        String user = userName(connected.user(), owner);
+        if (user == null) {
+            return null;
+        }
         String host = connected.address().replaceFirst(":\\d+$", "").replaceAll("[\\[\\]]", "");
-        return new LastContact(new ClientIdentity(facts.client, user, host, Map.of()), connected.listener());
+        return new LastContact(
+                new ClientIdentity(facts.client, user.isEmpty() ? null : user, host, Map.of()), connected.listener());
+    }
+
+    /** Returns the user of the history, or the session's owner, if any, where the history has redacted or truncated it. */
+    static @Nullable String userName(String inHistory, @Nullable String owner) {
+        return inHistory.contains(Redaction.REDACTED) || inHistory.endsWith("...") ? owner : inHistory;
     }
 
     /** Returns whether a backend can supply rules when a client connects. */

@@ -88,35 +88,74 @@ final class GroupDeletions {
                 Effect.DEAD_LETTERS);
         removal.allowNewMessages(request.force());
         groups.find(request.name())
-                .compose(group -> requireNotInFiles(group, true).compose(silent -> backlog(group)
-                        .compose(messages -> DeadLetterRoutes.onLoop(
-                                        groups.deadLetters(group).count())
-                                .map(deadLetters -> new Contents(messages, deadLetters)))
+                .compose(group -> requireNotInFiles(group, true).compose(silent -> measure(group)
                         .compose(contents -> removal.isDryRun()
-                                ? Future.succeededFuture(response(group, contents, silent, removal))
+                                ? Future.succeededFuture(preview(contents, silent, removal))
                                 : delete(request, group, contents, removal, reply))))
-                .onComplete(reply::send, reply::fail);
+                .onComplete(reply::send, removal::fail);
     }
 
-    private record Contents(long messages, long deadLetters) {}
+    record Contents(long messages, int members, long deadLetters) {}
+
+    /** The most that a request may delete. */
+    record Allowance(long messages, long deadLetters) {
+        boolean covers(Contents contents) {
+            return contents.messages <= messages && contents.deadLetters <= deadLetters;
+        }
+
+        /** Returns whether the bucket may remove the declaration of a group that has messages. */
+        boolean forces() {
+            return messages > 0;
+        }
+    }
+
+    private Future<Contents> measure(DeclaredGroup group) {
+        return backlog(group).compose(messages -> DeadLetterRoutes.onLoop(
+                        groups.deadLetters(group).count())
+                .map(deadLetters -> new Contents(messages, group.measured().members(), deadLetters)));
+    }
 
     private Future<GroupDeleted> delete(
             GroupDeletion request, DeclaredGroup group, Contents contents, Removal removal, Reply<?> reply) {
+        Allowance allowed = allowance(request, removal);
         if (removal.isConfirmed()) {
             Counts now = new Counts(List.of());
             count(contents, now);
             removal.requireCovered(now);
-        } else if (!request.force() && contents.messages() + contents.deadLetters() > 0) {
+        } else if (!allowed.covers(contents)) {
             throw new ApiException(
                     CONFLICT,
                     "the group has " + contents.messages() + " messages and " + contents.deadLetters()
                             + " dead letters; confirm their deletion with force=true, or --force");
         }
-        boolean force = request.force() || removal.isConfirmed();
+        // The group keeps collecting while all nodes change their configuration, so it is measured again.
         return resetOverrides(group, reply)
                 .compose(reset -> requireNotInFiles(group, false))
-                .compose(missing -> remove(group, force)
-                        .map(purged -> response(group, new Contents(contents.messages(), purged), missing, removal)));
+                .compose(missing -> groups.find(request.name())
+                        .compose(this::measure)
+                        .compose(latest -> {
+                            if (!allowed.covers(latest)) {
+                                throw hasGrown();
+                            }
+                            return remove(group, latest, allowed.forces(), removal.counts())
+                                    .map(removed -> result(latest, missing, removal));
+                        }));
+    }
+
+    private static Allowance allowance(GroupDeletion request, Removal removal) {
+        if (!removal.isConfirmed()) {
+            return request.force() ? new Allowance(Long.MAX_VALUE, Long.MAX_VALUE) : new Allowance(0, 0);
+        }
+        return new Allowance(
+                request.force() ? Long.MAX_VALUE : removal.previewed(Effect.MESSAGES),
+                removal.previewed(Effect.DEAD_LETTERS));
+    }
+
+    private static ApiException hasGrown() {
+        return new ApiException(
+                CONFLICT,
+                "the group has just received messages or dead letters, and stays declared without its configuration;"
+                        + " declare it again, or repeat the deletion");
     }
 
     /** Also counts the messages of a group with members, because they are deleted when the last member leaves. */
@@ -126,10 +165,24 @@ final class GroupDeletions {
         counts.add(Effect.DEAD_LETTERS, contents.deadLetters());
     }
 
-    private static GroupDeleted response(DeclaredGroup group, Contents contents, Missing missing, Removal removal) {
+    private static GroupDeleted preview(Contents contents, Missing missing, Removal removal) {
         count(contents, removal.counts());
+        return response(contents, missing, removal);
+    }
+
+    private static GroupDeleted result(Contents contents, Missing missing, Removal removal) {
+        removal.counts().add(Effect.GROUPS, 1);
+        removal.counts().add(Effect.MESSAGES, contents.members() == 0 ? contents.messages() : 0);
+        return response(contents, missing, removal);
+    }
+
+    private static GroupDeleted response(Contents contents, Missing missing, Removal removal) {
         return new GroupDeleted(
-                contents.messages(), group.measured().members(), contents.deadLetters(), missing, removal.finish());
+                contents.messages(),
+                contents.members(),
+                removal.counts().get(Effect.DEAD_LETTERS),
+                missing,
+                removal.finish());
     }
 
     /** Reads all queues, because the home of a spread group learns their sizes with a delay. */
@@ -177,29 +230,25 @@ final class GroupDeletions {
         return reset.future();
     }
 
-    /** Returns the number of deleted dead letters. */
-    private Future<Long> remove(DeclaredGroup group, boolean force) {
+    /** Removes the declaration, and counts the dead letters that it deletes. */
+    private Future<?> remove(DeclaredGroup group, Contents contents, boolean force, Counts removed) {
         // Without its declaration, the group's dead letters could no longer be found if their deletion failed.
-        return purge(group, force).compose(first -> groups.<DeclaredGroups.Removal>call(
-                        done -> groups.port().undeclare(group.filter(), force, done))
+        Future<?> purged = contents.deadLetters() > 0 ? purge(group, removed) : Future.succeededFuture();
+        return purged.compose(first -> groups.<DeclaredGroups.Removal>call(
+                        done -> groups.port().undeclare(group.filter(), force, done)))
                 .compose(removal -> switch (removal) {
-                    case REMOVED -> purge(group, true);
-                    case HAS_BACKLOG ->
-                        Future.failedFuture(new ApiException(
-                                CONFLICT,
-                                "the group has just received messages, and stays declared without its configuration;"
-                                        + " declare it again, or confirm with force=true, or --force"));
+                    case REMOVED -> purge(group, removed);
+                    case HAS_BACKLOG -> Future.failedFuture(hasGrown());
                     case UNAVAILABLE ->
                         Future.failedFuture(new ApiException(
                                 RunningBroker.UNAVAILABLE, "the group's partition is unavailable; retry"));
-                })
-                .map(late -> first + late));
+                });
     }
 
-    private Future<Long> purge(DeclaredGroup group, boolean confirmed) {
-        if (!confirmed) {
-            return Future.succeededFuture(0L);
-        }
-        return DeadLetterRoutes.onLoop(groups.deadLetters(group).purge());
+    private Future<Long> purge(DeclaredGroup group, Counts removed) {
+        return DeadLetterRoutes.onLoop(groups.deadLetters(group).purge()).map(purged -> {
+            removed.add(Effect.DEAD_LETTERS, purged);
+            return purged;
+        });
     }
 }

@@ -19,6 +19,7 @@ import io.covey.config.Configuration;
 import io.covey.config.Key;
 import io.covey.config.SharedSubscriptionKeys.Declared;
 import io.covey.config.TenantKeys;
+import io.covey.management.admin.EntityTags;
 import io.covey.management.admin.OverrideRoutes;
 import io.covey.management.audit.AuditLog;
 import io.covey.management.http.ApiException;
@@ -154,6 +155,9 @@ public final class GroupRoutes implements Routes {
                     "a group's name must have " + Namespace.NAME_SYNTAX + "; set share for another ShareName");
         }
         groups.requireSupported();
+        EntityTags.requireAbsent(
+                EntityTags.createsOnly(reply.context()) && groups.configuredFilter(name) != null,
+                "the group '" + name + "'");
         Map<String, String> changes = new TreeMap<>();
         request.values().forEach((key, value) -> changes.put(Declared.SECTION + "." + name + "." + key, value));
         checkIdentity(name, changes);
