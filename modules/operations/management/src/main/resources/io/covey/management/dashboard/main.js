@@ -31,6 +31,7 @@ import {Topics} from './messages/topics.js';
 import {BusiestTopics} from './messages/traffic.js';
 import {Users} from './access/users.js';
 import {Validations} from './integration/validations.js';
+import {TenantsEnabled} from './common/tenancy.js';
 import {keepFocus} from './common/focus.js';
 import {setSignedIn, signOut} from './common/session.js';
 
@@ -94,7 +95,7 @@ function Frame() {
   const [at, setAt] = useState(route());
   const [open, setOpen] = useState(false);
   const me = useAnswer('me', sessionSeconds);
-  const hasTenants = Boolean(useAnswer(me.answer && 'tenants?limit=0', TENANTS_SECONDS).answer?.enabled);
+  const hasTenants = useAnswer(me.answer && 'tenants?limit=0', TENANTS_SECONDS).answer?.enabled;
   setSignedIn(Boolean(me.answer?.signedIn));
   useEffect(() => {
     function moved() {
@@ -139,7 +140,8 @@ function Frame() {
     <main id="main" tabindex="-1">
       ${me.failure && !me.answer && html`<${Failure} failure=${me.failure} again=${me.reload} />`}
       ${me.failure?.status === 0 && me.answer && html`<${Notice} kind="bad" live className="stale" title=${t('frame.disconnected', {node: me.answer.node})} />`}
-      ${me.answer && html`<${Page} key=${shown[0] + (at.parameters.id ?? '')} me=${me.answer} hasTenants=${hasTenants} mayChange=${me.answer.role === 'operate'} ...${at} />`}
+      ${me.answer && html`<${TenantsEnabled.Provider} value=${hasTenants}>
+        <${Page} key=${shown[0] + (at.parameters.id ?? '')} me=${me.answer} mayChange=${me.answer.role === 'operate'} ...${at} /><//>`}
     </main>`;
 }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.covey.api.RestApi;
 import io.covey.broker.waiting.PublishWait;
 import io.covey.bucket.model.DropReason;
+import io.covey.exclusion.Degradation;
 import io.covey.management.cluster.MemoryRemedy;
 import io.covey.management.diagnosis.DropFindings;
 import io.covey.management.diagnosis.Finding;
@@ -120,6 +121,12 @@ class DashboardTextsTest {
     @EnumSource
     void everyMemoryRemedyIsInTheCatalogue(MemoryRemedy remedy) throws IOException {
         assertThat(catalogue("english.js")).containsKey("memoryRemedy." + id(remedy));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void everyDegradationIsInTheCatalogue(Degradation cause) throws IOException {
+        assertThat(catalogue("english.js")).containsKey("cause.health_" + cause.label());
     }
 
     @Test

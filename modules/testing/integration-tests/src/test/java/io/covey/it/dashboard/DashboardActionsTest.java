@@ -1,29 +1,24 @@
 package io.covey.it.dashboard;
 
+import static io.covey.it.group.GroupClients.covey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.it.BesideOthers;
-import io.covey.it.ClusterProcesses;
-import io.covey.it.DashboardBrowser;
-import io.covey.it.ExternalTools;
 import io.covey.it.Mqtt;
-import io.covey.it.NodeProcess;
 import io.covey.it.Probe;
 import io.covey.it.Waiting;
 import io.covey.it.Wire;
 import io.vertx.core.json.JsonObject;
-import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.openqa.selenium.By;
 import org.openqa.selenium.WindowType;
 
@@ -32,7 +27,7 @@ import org.openqa.selenium.WindowType;
 @BesideOthers
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("integrations")
-class DashboardActionsTest {
+class DashboardActionsTest extends DashboardFixture {
     private static final int LAST = Integer.MAX_VALUE;
 
     /** Withholds the response to the next confirmed request until {@code releaseResponse()} is called. */
@@ -50,6 +45,23 @@ class DashboardActionsTest {
             };
             """;
 
+    /** Passes on as many confirmed requests as the first argument says, and gives the next one the second argument's status. */
+    private static final String FAIL_CONFIRMATION =
+            """
+            const original = window.fetch;
+            let [passed, status] = arguments;
+            window.fetch = (url, options) => {
+              if (!url.includes('confirm=') || passed-- > 0) {
+                return original(url, options);
+              }
+              window.fetch = original;
+              return status ? new Response('{"error": "it failed"}', {status}) : new Promise((resolve, reject) =>
+                options.signal.addEventListener('abort', () => reject(options.signal.reason)));
+            };
+            """;
+
+    private static final int NO_RESPONSE = 0;
+
     /** Puts the next export into {@code window.exported} instead of a file. */
     private static final String CAPTURE_EXPORT =
             """
@@ -58,61 +70,7 @@ class DashboardActionsTest {
             HTMLAnchorElement.prototype.click = () => {};
             """;
 
-    private static ClusterProcesses cluster;
-    private static NodeProcess node;
-    private static DashboardBrowser browser;
-
-    @BeforeAll
-    static void start() throws Exception {
-        ExternalTools.require("chromium", "chromedriver");
-        cluster = ClusterProcesses.start(
-                2,
-                List.of(
-                        "auth.allow-anonymous=true",
-                        "access.rules=allow all #",
-                        "listeners.acme.type=tcp",
-                        "listeners.acme.port=0",
-                        "listeners.acme.tenant=acme"));
-        node = cluster.node(0);
-        browser = DashboardBrowser.open(node, "en-US");
-    }
-
-    @AfterAll
-    static void stop() {
-        if (browser != null) {
-            browser.close();
-        }
-        if (cluster != null) {
-            cluster.close();
-        }
-    }
-
-    @AfterEach
-    void noScriptFailed() {
-        assertThat(browser.complaints()).allMatch(each -> each.contains("Failed to load resource"));
-    }
-
-    private static JsonObject get(String path) {
-        return new JsonObject(node.get("/api/v1/" + path));
-    }
-
-    private static void publish(String topic, String payload, boolean retain) {
-        node.post(
-                "/api/v1/publish",
-                JsonObject.of("topic", topic, "payload", payload, "qos", 1, "retain", retain)
-                        .encode());
-    }
-
-    private static void submit() {
-        browser.find("dialog form button.main").click();
-    }
-
-    private static void closeAfter(String text) {
-        browser.awaitText(text);
-        browser.named("Close").click();
-    }
-
-    private static String export() throws InterruptedException {
+    private String export() throws InterruptedException {
         browser.settled();
         browser.driver.executeScript(CAPTURE_EXPORT);
         browser.named("Export CSV").click();
@@ -209,6 +167,79 @@ class DashboardActionsTest {
         browser.awaitText("No group is declared");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {NO_RESPONSE, 200, 503, 504})
+    void aRequestWithoutAResultMakesTheNumbersUncertain(int status) throws Exception {
+        try (Probe probe = cluster.probe(0, Mqtt.V5)) {
+            for (int i = 0; i < 2; i++) {
+                probe.accepted(probe.connect("unsure" + status + i).persistent())
+                        .disconnect();
+            }
+            browser.go("overview");
+            browser.go("clients?clientId=" + probe.id("unsure" + status));
+            browser.awaitText("2 clients");
+            browser.find("thead input").click();
+            browser.named("Delete session").click();
+            browser.driver.executeScript(FAIL_CONFIRMATION, 1, status);
+            submit();
+            if (status == NO_RESPONSE) {
+                browser.awaitText("Done so far: 1 client");
+                browser.named("Cancel").click();
+            }
+            browser.awaitText("it may have done more");
+            closeAfter("Done for at least 1 client");
+        }
+    }
+
+    @Test
+    void theLastMemberIsNotUnsubscribedBeforeItsBacklogIsConfirmed() throws Exception {
+        try (Probe probe = cluster.probe(0, Mqtt.V5)) {
+            probe.accepted(probe.connect("last").persistent())
+                    .subscribe("$share/last/last", 1)
+                    .disconnect();
+            Waiting.until("it is offline", () -> node.isAway(probe.id("last")));
+            publish("last", "m", false);
+            browser.go("clients?clientId=" + probe.id("last"));
+            browser.awaitText("1 client");
+            browser.find("thead input").click();
+            browser.named("Unsubscribe").click();
+            browser.type("Topic filter", "$share/last/last");
+            submit();
+            browser.awaitText("lose their last member");
+
+            browser.driver.executeScript(
+                    "arguments[0].dispatchEvent(new MouseEvent('click', {detail: 2, bubbles: true, cancelable: true}))",
+                    browser.find("dialog button.danger"));
+            assertThat(browser.text()).contains("This affects 1 client, 1 message");
+            submit();
+            closeAfter("Done for 1 client, 1 message");
+        }
+    }
+
+    @Test
+    void aFullQueueWhoseMessagesWereReplacedOutdatesThePreview() throws Exception {
+        covey(0, node, "configuration mqtt.queue.messages=2 mqtt.queue.overflow=drop-oldest");
+        try (Probe probe = cluster.probe(0, Mqtt.V5)) {
+            probe.accepted(probe.connect("ring").persistent())
+                    .subscribe("ring", 1)
+                    .disconnect();
+            Waiting.until("it is offline", () -> node.isAway(probe.id("ring")));
+            IntStream.range(0, 2).forEach(i -> publish("ring", "old", false));
+            browser.go("clients?clientId=" + probe.id("ring") + "&state=offline");
+            browser.awaitText(probe.id("ring"));
+            browser.find("thead input").click();
+            browser.named("Delete session").click();
+            browser.awaitText("This affects 1 client, 2 messages");
+            publish("ring", "new", false);
+            submit();
+            browser.awaitText("The preview was outdated");
+            submit();
+            closeAfter("Done for 1 client, 2 messages");
+        } finally {
+            covey(0, node, "configuration --reset mqtt.queue");
+        }
+    }
+
     @Test
     void delayedMessagesArePagedShownAndCancelled() throws Exception {
         try (Probe probe = cluster.probe(0, Mqtt.V5)) {
@@ -241,41 +272,6 @@ class DashboardActionsTest {
 
         assertThat(get("retained?filter=$tenants/acme/%23").getJsonArray("messages"))
                 .isEmpty();
-    }
-
-    @Test
-    void addingReplacesNoRoleUserOrLongerBan() {
-        node.put("/api/v1/roles/meter", "{\"rules\": [\"allow publish first\"]}");
-        node.put("/api/v1/users/ann", "{\"password\": \"secret\", \"rules\": [\"allow publish first\"]}");
-        browser.go("users");
-        browser.named("Add a role").click();
-        browser.type("Name", "meter");
-        submit();
-        browser.awaitText("already exists");
-        browser.named("Cancel").click();
-        browser.named("Add a user").click();
-        browser.type("User", "ann");
-        browser.type("New password", "other");
-        submit();
-        browser.awaitText("already exists");
-        browser.named("Cancel").click();
-        assertThat(List.of(get("roles/meter").encode(), get("users/ann").encode()))
-                .allMatch(each -> each.contains("allow publish first"));
-
-        node.post("/api/v1/bans", "{\"type\": \"client\", \"value\": \"$tenants/acme/rogue\"}");
-        browser.go("bans");
-        browser.named("Add a ban").click();
-        browser.awaitText("the ban applies in all tenants");
-        browser.type("Value", "rogue");
-        browser.type("Tenant", "acme");
-        browser.type("Duration", "36");
-        submit();
-        browser.awaitText("already has a longer ban");
-        browser.find("input[name=replace]").click();
-        submit();
-        closeAfter("Applied on all nodes");
-        assertThat(get("bans").getJsonArray("bans").getJsonObject(0).getInstant("until"))
-                .isNotNull();
     }
 
     @Test

@@ -6,6 +6,8 @@ import {Answered, Card, Field, Said, Table, Title} from '../common/parts.js';
 import {Change, write} from '../common/change.js';
 import {Duration} from '../common/controls.js';
 import {ExportCsv} from '../common/csv.js';
+import {TENANT_PREFIX, useTenantsEnabled} from '../common/tenancy.js';
+import {reviewConnected} from './connected-clients.js';
 
 /** @typedef {{type: string, value: string, reason: string, by: string, until: string | null}} Ban */
 
@@ -13,11 +15,9 @@ import {ExportCsv} from '../common/csv.js';
 const TYPES = {client: t('common.clientId'), user: t('common.user'), address: t('bans.addressOrNetwork')};
 const REFRESH_SECONDS = 10;
 const CONFLICT = 409;
-const TENANT_PREFIX = /^\$tenants\/([^/]+)\//;
 
-function useHasTenants() {
-  return Boolean(useAnswer('tenants?limit=0').answer?.enabled);
-}
+/** The error of a ban that would have shortened an existing one. */
+export class LongerBanExists extends Error {}
 
 /**
  * The form fields that `addBan` reads.
@@ -25,7 +25,7 @@ function useHasTenants() {
  * @param {{values?: string[]}} properties what is banned, if that is fixed
  */
 export function BanTerms({values}) {
-  const asksTenant = useHasTenants() && !values?.every((value) => TENANT_PREFIX.test(value));
+  const asksTenant = useTenantsEnabled() !== false && !values?.every((value) => TENANT_PREFIX.test(value));
   return html`${asksTenant && html`<${Field} label=${t('tenants.tenant')} hint=${t('bans.tenantHint')}>
       <input name="tenant" placeholder=${t('bans.allTenants')} spellcheck=${false} /><//>`}
     <${Duration} label=${t('bans.duration')} name="seconds" placeholder=${t('bans.permanent')} />
@@ -33,23 +33,38 @@ export function BanTerms({values}) {
     <label class="check"><input type="checkbox" name="replace" value="true" />${t('bans.replace')}</label>`;
 }
 
-/** @param {Record<string, string>} fields type, value and those of `BanTerms` */
-export async function addBan({type, value, tenant, seconds, reason, replace}) {
+/**
+ * Returns the value of a ban with the prefix of its tenant.
+ *
+ * @param {Record<string, string>} fields type, value and tenant
+ */
+export function scopedValue({type, value, tenant}) {
+  const named = TENANT_PREFIX.exec(value)?.[1];
   if (tenant && type === 'address') {
     throw new Error(String(t('bans.addressHasNoTenant')));
   }
-  const scoped = tenant && !TENANT_PREFIX.test(value) ? `$tenants/${tenant}/${value}` : value;
+  if (tenant && named && named !== tenant) {
+    throw new Error(String(t('bans.otherTenant', {value, tenant})));
+  }
+  return tenant && !named ? `$tenants/${tenant}/${value}` : value;
+}
+
+/** @param {Record<string, string>} fields type, value and those of `BanTerms` */
+export async function addBan(fields) {
+  const {type, seconds, reason, replace} = fields;
+  const scoped = scopedValue(fields);
   try {
     return await write('POST', 'bans', {type, value: scoped, reason, seconds: Number(seconds), replace: Boolean(replace)});
   } catch (cause) {
     const {status, message} = /** @type {Error & {status?: number}} */ (cause);
-    throw status === CONFLICT && message.includes('longer ban') ? new Error(String(t('bans.longerExists', {value: scoped})), {cause}) : cause;
+    throw status === CONFLICT && message.includes('longer ban') ? new LongerBanExists(String(t('bans.longerExists', {value: scoped})), {cause}) : cause;
   }
 }
 
 /** @param {{clientId?: string, kind?: string, done?: () => void}} properties */
 export function AddBan({clientId = '', kind, done}) {
-  return html`<${Change} text=${clientId ? t('bans.ban') : t('bans.add')} confirm=${t('bans.ban')} kind=${kind} send=${addBan} done=${done}>
+  const review = (/** @type {Record<string, string>} */ fields) => reviewConnected(fields.type, scopedValue(fields));
+  return html`<${Change} text=${clientId ? t('bans.ban') : t('bans.add')} confirm=${t('bans.ban')} kind=${kind} send=${addBan} review=${review} done=${done}>
     <p>${t('bans.effect')}</p>
     <${Field} label=${t('bans.type')}><select name="type">${Object.entries(TYPES).map(([type, text]) => html`<option value=${type}>${text}</option>`)}</select><//>
     <${Field} label=${t('configuration.value')}><input name="value" required defaultValue=${clientId} spellcheck=${false} /><//>
@@ -70,7 +85,7 @@ export function Bans({mayChange}) {
     ['', (ban) => mayChange && html`<${Change} text=${t('bans.lift')} confirm=${t('bans.lift')} done=${found.reload}
       send=${() => ask(withQuery('bans', {type: ban.type, value: ban.value}), {method: 'DELETE'})}><p><b><${Said} text=${ban.value} /></b></p><//>`],
   ];
-  if (useHasTenants()) {
+  if (useTenantsEnabled() !== false) {
     columns.splice(2, 0, [t('tenants.tenant'), (ban) => TENANT_PREFIX.exec(ban.value)?.[1] ?? t('bans.allTenants')]);
   }
   return html`<${Title} text=${t('bans.title')}><${ExportCsv} path="bans" list="bans" />${mayChange && html`<${AddBan} kind="main" done=${found.reload} />`}<//>

@@ -5,6 +5,7 @@ import {ask} from '../common/api.js';
 import {t} from '../i18n/text.js';
 import {Applied, Dialog, Failure, Field, Notice, Said, address, useWork} from '../common/parts.js';
 import {ShadowWarning} from './authentication.js';
+import {ConnectedClients} from './connected-clients.js';
 
 function PasswordDialog({user, close, done}) {
   const [password, setPassword] = useState('');
@@ -23,6 +24,7 @@ function PasswordDialog({user, close, done}) {
         <p>${t('password.createsUser')} <b><${Said} text=${user} /></b></p>
         <${Notice} kind="warning" title=${t('password.sharedTitle')}>${t('password.sharedDetail')}
           ${' '}<a href=${address('clients', {user})}>${t('password.showClients')}</a><//>
+        <${ConnectedClients} type="user" value=${user} />
         <${ShadowWarning} />
         <${Field} label=${t('password.newPassword')}><input type="password" required value=${password} autocomplete="new-password" onInput=${(event) => setPassword(event.target.value)} /><//>
         ${work.failure && html`<${Failure} failure=${work.failure} />`}

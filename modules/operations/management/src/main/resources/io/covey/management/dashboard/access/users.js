@@ -7,6 +7,7 @@ import {Answered, Badge, Card, Field, Notice, Said, Table, Title} from '../commo
 import {Change, linesOf} from '../common/change.js';
 import {useCursor} from '../common/controls.js';
 import {effectOf} from '../common/effect.js';
+import {ConnectedClients} from './connected-clients.js';
 import {SetPassword} from './password.js';
 import {ImportUsers} from './user-import.js';
 import {ExportCsv} from '../common/csv.js';
@@ -55,9 +56,11 @@ function UserActions({user, roles, done}) {
   return html`<div class="actions tight">
     ${!user.deleted && html`<${EditUser} user=${user} roles=${roles} done=${done} /><${SetPassword} user=${user.name} done=${done} />
       <${Change} text=${t('common.delete')} title=${t('users.deleteUser')} confirm=${t('common.delete')} kind="small danger" done=${done}
-        send=${() => ask(pathOf(user.name), {method: 'DELETE'})}><p><b><${Said} text=${user.name} /></b></p><p>${t('users.clientsNoLonger')}</p><//>`}
+        send=${() => ask(pathOf(user.name), {method: 'DELETE'})}><p><b><${Said} text=${user.name} /></b></p><p>${t('users.clientsNoLonger')}</p>
+        <${ConnectedClients} type="user" value=${user.name} /><//>`}
     ${user.source === 'cluster' && (user.inFile || user.deleted) && html`<${Change} text=${t('configuration.reset')} confirm=${t('configuration.reset')} done=${done}
-      send=${() => ask(`${pathOf(user.name)}/override`, {method: 'DELETE'})}><p>${t('users.resetEffect')}</p><//>`}
+      send=${() => ask(`${pathOf(user.name)}/override`, {method: 'DELETE'})}><p>${t('users.resetEffect')}</p>
+      <${ConnectedClients} type="user" value=${user.name} /><//>`}
   </div>`;
 }
 

@@ -66,10 +66,12 @@ export function Confirm({action, client, clients, selection = {}, given, close, 
     return html`<${Arguments} action=${action} submitText=${isFormEnough ? title : t('removal.preview')} set=${setEntered} close=${close} />`;
   }
   const body = {action, ...values};
+  const endsGroups = action === 'disconnect' || action === 'unsubscribe' && values.filter.startsWith('$share/');
   const targets = named?.map((id) => ({name: id, ...target('POST', `clients/${encodeURIComponent(id)}/actions`, {}, body)}))
     ?? [target('POST', 'clients/actions', Object.keys(selection).length === 0 ? {clientId: '*'} : selection, body)];
   return html`<${RemovalDialog} title=${title} targets=${targets} keeps harmless=${!DANGEROUS.includes(action)} immediate=${entered && isFormEnough}
-      newMessages=${['end', 'move'].includes(action) && 'withNewMessages'} examples=${(response) => response.clients} close=${close} done=${done}>
+      endsGroups=${endsGroups} newMessages=${(endsGroups || ['end', 'move'].includes(action)) && 'withNewMessages'}
+      examples=${(response) => response.clients} close=${close} done=${done}>
     <p>${meaning}</p>${values && html`<p>${ARGUMENTS[action][1]}: <b><${Said} text=${values[ARGUMENTS[action][0]]} /></b></p>`}<//>`;
 }
 

@@ -1,31 +1,43 @@
 // Actions on the clients whose rows are selected.
 import {html, useState} from '../common/page.js';
 import {t} from '../i18n/text.js';
-import {Said} from '../common/parts.js';
+import {Notice, Said} from '../common/parts.js';
 import {Confirm, actionName} from './actions.js';
-import {BanTerms, addBan} from '../access/bans.js';
+import {BanTerms, LongerBanExists, addBan, scopedValue} from '../access/bans.js';
 import {Change} from '../common/change.js';
 
 /** @param {{clientIds: string[], done: () => void}} properties */
 function BanClients({clientIds, done}) {
   /**
-   * Stops at the first failure. Repeating a ban does no harm.
+   * Skips the clients that have a longer ban, and stops at any other failure. Repeating a ban does no harm.
    *
    * @param {Record<string, string>} fields
    */
   async function send(fields) {
     const results = [];
+    const skipped = [];
+    clientIds.forEach((value) => scopedValue({...fields, value})); // rejects another tenant's client before the first ban
     for (const value of clientIds) {
       try {
         results.push(await addBan({...fields, type: 'client', value}));
       } catch (failure) {
-        throw new Error(String(t('clients.banStopped', {n: results.length, error: /** @type {Error} */ (failure).message})), {cause: failure});
+        if (!(failure instanceof LongerBanExists)) {
+          throw new Error(String(t('clients.banStopped', {n: results.length, error: /** @type {Error} */ (failure).message})), {cause: failure});
+        }
+        skipped.push(value);
       }
     }
-    return results.find((result) => result.failed.length + result.missing.nodes.length > 0) ?? results[0];
+    if (results.length === 0) {
+      throw new Error(String(t('bans.allLonger')));
+    }
+    return {...results.find((result) => result.failed.length + result.missing.nodes.length > 0) ?? results[0], skipped};
   }
-  return html`<${Change} text=${t('bans.ban')} confirm=${t('bans.ban')} kind="small danger" send=${send} done=${done}>
-    <p>${t('bans.effect')}</p><pre>${clientIds.map((id) => html`<div><${Said} text=${id} max=${60} /></div>`)}</pre><${BanTerms} values=${clientIds} /><//>`;
+  /** @param {string[]} ids */
+  const list = (ids) => html`<pre>${ids.map((id) => html`<div><${Said} text=${id} max=${60} /></div>`)}</pre>`;
+  /** @param {{skipped: string[]}} result */
+  const outcome = ({skipped}) => skipped.length > 0 && html`<${Notice} title=${t('bans.skipped', {n: skipped.length})} />${list(skipped)}`;
+  return html`<${Change} text=${t('bans.ban')} confirm=${t('bans.ban')} kind="small danger" send=${send} outcome=${outcome} done=${done}>
+    <p>${t('bans.effect')}</p>${list(clientIds)}<${BanTerms} values=${clientIds} /><//>`;
 }
 
 /** @param {{clientIds: string[], clear: () => void, changed: () => void}} properties */

@@ -7,6 +7,7 @@ import {Answered, Badge, Card, ClientLink, Field, Said, Table, Time, Title, addr
 import {Actions} from './actions.js';
 import {Selection} from './client-selection.js';
 import {Choice, Duration, useLimit} from '../common/controls.js';
+import {useTenantsEnabled} from '../common/tenancy.js';
 import {Search} from '../common/search.js';
 import {ExportCsv} from '../common/csv.js';
 
@@ -30,7 +31,8 @@ export function State({state, id = ''}) {
   return state === 'connected' ? html`<${Badge} kind="good">${t('common.connected')}<//>` : html`<${Badge}>${t('clients.offline')}<//>`;
 }
 
-function Filters({chosen, order, set, hasTenants}) {
+function Filters({chosen, order, set}) {
+  const hasTenants = useTenantsEnabled();
   const [more, setMore] = useState(FILTERS.slice(1, 5).some((name) => chosen[name]));
   const choice = (name, label, options) => html`<${Field} label=${label}>
     <select value=${chosen[name] ?? ''} onChange=${(event) => set({[name]: event.target.value})}>
@@ -99,7 +101,7 @@ function refreshSeconds(answer) {
   return answer?.total > MANY_SESSIONS || answer?.complete === false ? MANY_SECONDS : ALIVE_SECONDS;
 }
 
-export function Clients({parameters, mayChange, hasTenants}) {
+export function Clients({parameters, mayChange}) {
   const chosen = Object.fromEntries(FILTERS.map((name) => [name, parameters[name]]).filter(([, value]) => value));
   const order = parameters.order ?? 'id';
   const query = withQuery('clients', {...chosen, sort: order.replace('-', ''), descending: order.startsWith('-')});
@@ -111,7 +113,7 @@ export function Clients({parameters, mayChange, hasTenants}) {
   const select = (ids) => setSelection({query, ids});
   const set = (change) => location.replace(address('clients', {...chosen, order: parameters.order, ...change}));
   return html`<${Title} text=${t('common.clients')}><${ExportCsv} path="clients" list="clients" query=${chosen} paged /><//>
-    <${Card}><${Filters} hasTenants=${hasTenants} chosen=${chosen} order=${order} set=${set} /><//>
+    <${Card}><${Filters} chosen=${chosen} order=${order} set=${set} /><//>
     <${Card}>
       <${Answered} from=${found}>${({clients, total, complete, next}) => html`
         ${total > 0 && html`<p>${complete ? t('clients.total', {n: total}) : t('clients.totalIncomplete', {n: total})}</p>`}

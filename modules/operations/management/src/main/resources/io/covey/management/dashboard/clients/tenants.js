@@ -7,6 +7,8 @@ import {FilterForm, useLimit} from '../common/controls.js';
 import {Change, write} from '../common/change.js';
 import {Removal, target} from '../common/removal.js';
 import {Search} from '../common/search.js';
+import {ConnectedClients} from '../access/connected-clients.js';
+import {AdoptSessions} from './adoption.js';
 import {Trace} from './trace.js';
 
 /**
@@ -44,23 +46,16 @@ function QuotaUsage({usage: {quota, used, limit, reached}}) {
 /** @param {{name: string, done: () => void}} properties */
 function DeleteData({name, done}) {
   const [purge, setPurge] = useState(false);
-  const request = target('DELETE', `tenants/${name}`, {purge});
-  /** @type {import('../common/removal.js').Send} repeats the confirmed request for as long as it makes progress */
-  async function send(parameters) {
-    const response = await request.send(parameters);
-    const continues = Boolean(parameters.confirm) && !response.complete && response.deleted > 0;
-    return {...response, isDryRun: parameters.dryRun, ...continues && {effect: {...response.effect, next: parameters.confirm}}};
-  }
-  /** @param {{queues: string[], complete: boolean, isDryRun?: boolean}} response */
-  const obstacle = ({queues, complete, isDryRun}) => queues.length > 0 ? t('tenants.stillQueued', {queues: queues.join(', ')})
-    : !complete && !isDryRun && t('tenants.notComplete');
+  /** @param {{queues: string[], complete: boolean, effect: {confirm?: string}}} response only that of a dry run has a token */
+  const obstacle = ({queues, complete, effect}) => queues.length > 0 ? t('tenants.stillQueued', {queues: queues.join(', ')})
+    : !complete && !effect.confirm && t('tenants.notComplete');
   /** @param {{users: string[], tokens: string[], groups: string[], complete: boolean}} response */
   function remark({users, tokens, groups, complete}) {
     const names = [...users.slice(0, PER_PAGE), ...tokens, ...groups].join(', ');
     return complete && names && html`<${Notice} kind="warning">${t('tenants.remaining', {names})}<//>`;
   }
-  return html`<${Removal} text=${t('tenants.delete')} title=${t('tenants.delete')} targets=${[{send}]} variant=${String(purge)} newMessages="withNewMessages"
-      obstacle=${obstacle} remark=${remark} done=${done}><p>${t('tenants.deleteEffect', {name})}</p>
+  return html`<${Removal} text=${t('tenants.delete')} title=${t('tenants.delete')} targets=${[target('DELETE', `tenants/${name}`, {purge})]}
+      variant=${String(purge)} newMessages="withNewMessages" obstacle=${obstacle} remark=${remark} done=${done}><p>${t('tenants.deleteEffect', {name})}</p>
     <label class="check"><input type="checkbox" checked=${purge} onChange=${() => setPurge(!purge)} />${t('tenants.purge')}</label><//>`;
 }
 
@@ -69,7 +64,8 @@ function TenantActions({tenant: {name, suspended}, done}) {
   const path = `tenants/${name}`;
   const [action, label, effect] = suspended ? ['resume', t('tenants.resume'), t('tenants.resumeEffect', {name})]
     : ['suspend', t('tenants.suspend'), t('tenants.suspendEffect', {name})];
-  return html`<${Change} text=${label} confirm=${label} send=${() => write('POST', `${path}/${action}`, {})} done=${done}><p>${effect}</p><//>
+  return html`<${Change} text=${label} confirm=${label} send=${() => write('POST', `${path}/${action}`, {})} done=${done}><p>${effect}</p>
+      ${!suspended && html`<${ConnectedClients} type="tenant" value=${name} />`}<//>
     ${suspended && html`<${DeleteData} name=${name} done=${done} />`}`;
 }
 
@@ -101,7 +97,7 @@ export function Tenants({parameters: {contains = ''}, mayChange}) {
     ? html`<${Table} label=${t('tenants.title')} rows=${tenants} columns=${columns} keyOf=${(/** @type {Tenant} */ tenant) => tenant.name}
         empty=${t('tenants.none')} />${total > tenants.length && more}`
     : html`<${Notice}><${Prose} text=${t('tenants.off')} /><//>`;
-  return html`<${Title} text=${t('tenants.title')}>
+  return html`<${Title} text=${t('tenants.title')}>${mayChange && found.answer?.enabled && html`<${AdoptSessions} done=${found.reload} />`}
       <a class="button" href=${address('configuration', {search: 'tenan'})}>${t('configuration.settings')}</a><//>
     <${Card}><${FilterForm}><${Field} label=${t('tenants.tenant')}><${Search} value=${contains}
       set=${(/** @type {string} */ value) => location.replace(address('tenants', {contains: value}))} /><//><//><//>

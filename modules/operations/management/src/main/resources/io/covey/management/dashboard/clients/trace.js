@@ -56,11 +56,12 @@ export const time = new Intl.DateTimeFormat(language, {hour: '2-digit', minute: 
 
 /**
  * @param {{step: string, text: string, reason?: string, sink?: string}} event a step of a trace
- * @returns {unknown} its description, which is translated if it concerns a sink
+ * @returns {unknown} its description, which is translated if it concerns a sink or has a reason
  */
 function describe({step, text, reason, sink}) {
   if (sink === undefined) {
-    return text;
+    // The server's text can be more exact.
+    return language === 'en' || !reason ? text : html`<span title=${text}>${localized('step', `${step}_${reason}`, text)}</span>`;
   }
   return localized('step', step === 'matched' && reason ? `sink_${reason}` : `sink_${step}`, text, {sink, reason});
 }

@@ -4,8 +4,8 @@ import {language, localized, t} from '../i18n/text.js';
 import {Said, address} from '../common/parts.js';
 
 /**
- * @typedef {{kind: string, severity: string, subject: string, count: number, message: string, detail: string, error: string,
- *     remedy: string}} HealthFinding
+ * @typedef {{kind: string, severity: string, subject: string, cause: string, count: number, message: string, detail: string,
+ *     error: string, remedy: string}} HealthFinding
  * @typedef {{title: unknown, text?: unknown, link?: unknown, href?: string}} Texts
  */
 
@@ -36,14 +36,18 @@ function ofBridge({detail}, title) {
 }
 
 /**
- * Adds the server's own detail, which is in English, and the remedy. In English, that is the server's, which can be more exact.
+ * Adds the cause and the remedy. In English, they are the server's, which can be more exact. A cause without a code stays English.
  * @param {HealthFinding} finding
  * @param {unknown} title
  * @returns {Texts}
  */
-function described({kind, message, detail, remedy}, title) {
-  const cause = detail || message.replace(/^[^:]*: /, ''); // the title says what precedes the colon
-  return {title, text: `(${cause}). ${language === 'en' ? remedy : localized('remedy', `health_${kind}`, remedy)}`};
+function described({kind, cause, message, detail, remedy}, title) {
+  const english = detail || message.replace(/^[^:]*: /, ''); // the title says what precedes the colon
+  if (language === 'en') {
+    return {title, text: `(${english}). ${remedy}`};
+  }
+  const code = kind.startsWith('node_') && cause ? cause : kind;
+  return {title, text: `(${localized('cause', `health_${code}`, english)}). ${localized('remedy', `health_${kind}`, remedy)}`};
 }
 
 /** @type {Record<string, (finding: HealthFinding) => Texts>} */

@@ -32,7 +32,7 @@ import {Applied, Dialog, Failure, useWork} from './parts.js';
  *
  * @param {MouseEvent} event
  */
-function ignoreDoubleClick(event) {
+export function ignoreDoubleClick(event) {
   if (event.detail > 1) {
     event.preventDefault();
   }
@@ -102,7 +102,8 @@ export function Change(properties) {
  * @param {string} method
  * @param {string} path
  * @param {object | undefined} body
- * @param {{version?: string, timeoutMillis?: number}} [more] with a version, the request fails if its subject has changed
+ * @param {{version?: string, createsOnly?: boolean, timeoutMillis?: number, signal?: AbortSignal}} [more] with a version,
+ *     the request fails if its subject has changed
  */
 export function write(method, path, body, more = {}) {
   const options = {method, body, ...more};

@@ -68,8 +68,7 @@ export async function effectOf(change) {
   try {
     /** @type {ChangeEffect} */
     const effect = await write('POST', 'preview', change, {timeoutMillis: TIMEOUT_MILLIS});
-    // A change that no node accepts reports its errors itself.
-    return {asks: effect.nodes.length > 0 && isHarmful(effect), view: html`<${Effect} effect=${effect} />`};
+    return {asks: isHarmful(effect) || effect.failed.length + effect.warnings.length > 0, view: html`<${Effect} effect=${effect} />`};
   } catch (failure) {
     const {status, message} = /** @type {Error & {status?: number}} */ (failure);
     if (status === INVALID) {

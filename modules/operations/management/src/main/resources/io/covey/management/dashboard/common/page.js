@@ -2,8 +2,8 @@
 import {h} from '../lib/preact.js';
 import htm from '../lib/htm.js';
 
-export {render} from '../lib/preact.js';
+export {createContext, render} from '../lib/preact.js';
 // For type-checked files, which cannot import a library that exists only in the jar.
-export {useEffect, useRef, useState} from '../lib/hooks.js';
+export {useContext, useEffect, useRef, useState} from '../lib/hooks.js';
 /** @type {(strings: TemplateStringsArray, ...values: unknown[]) => object} */
 export const html = htm.bind(h);

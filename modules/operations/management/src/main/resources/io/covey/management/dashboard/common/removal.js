@@ -1,17 +1,17 @@
 // The dialog of every destructive action. It shows a dry run, and then removes only what that has covered.
 import {html, useEffect, useRef, useState} from './page.js';
 import {withQuery} from './api.js';
-import {write} from './change.js';
+import {ignoreDoubleClick, write} from './change.js';
 import {t} from '../i18n/text.js';
 import {Dialog, Failure, Missing, Notice, Said, useWork} from './parts.js';
 
 /**
  * @typedef {Record<string, number>} Counts
  * @typedef {Promise<any>} Pending
- * @typedef {(parameters: Record<string, unknown>) => Pending} Send sends a request with dryRun or confirm
+ * @typedef {(parameters: Record<string, unknown>, signal?: AbortSignal) => Pending} Send sends a request with dryRun or confirm
  * @typedef {{name?: string, send: Send}} Target one request. If there are several, each has a name
  * @typedef {{counts: Counts, errors: {name?: string, error: string}[], missing: {nodes: string[], partitions: number},
- *     last?: any}} Tally
+ *     last?: any, isUncertain?: boolean}} Tally
  * @typedef {Tally & {confirmed: (Target & {token?: string})[]}} Preview
  *
  * @typedef {object} RemovalProperties
@@ -21,6 +21,8 @@ import {Dialog, Failure, Missing, Notice, Said, useWork} from './parts.js';
  * @property {unknown} [confirm] the label of the button that confirms
  * @property {boolean} [keeps] whether the counted things are changed rather than deleted
  * @property {boolean} [harmless] whether no message can be lost
+ * @property {boolean} [endsGroups] whether counted messages are the backlogs of groups, which make a harmless action harmful
+ * @property {(response: any) => boolean} [keepsMessages] whether the previewed messages still exist, as the remark explains
  * @property {boolean} [immediate] whether the user has confirmed already
  * @property {string} [newMessages] the parameter that also covers the messages that arrive after the dry run
  * @property {(response: any) => string[]} [examples] the names in the response of a dry run
@@ -36,6 +38,9 @@ const ERRORS_MAX = 100;
 
 /** A confirmed request counts again before it sends its headers. */
 const TIMEOUT_MILLIS = 60_000;
+
+/** How long Cancel waits for a slice to report its numbers. Some actions have no slices, and stop only if their request closes. */
+const ABORT_MILLIS = 2_000;
 
 /** @type {Record<string, (n: number) => unknown>} */
 const KINDS = {
@@ -62,7 +67,7 @@ const KINDS = {
  * @returns {Target}
  */
 export function target(method, path, query = {}, body = undefined) {
-  return {send: (parameters) => write(method, withQuery(path, {...query, ...parameters}), body, {timeoutMillis: TIMEOUT_MILLIS})};
+  return {send: (parameters, signal) => write(method, withQuery(path, {...query, ...parameters}), body, {timeoutMillis: TIMEOUT_MILLIS, signal})};
 }
 
 /** @param {[string, number][]} counts */
@@ -90,6 +95,15 @@ function add(tally, response) {
   tally.missing = {nodes: [...new Set([...tally.missing.nodes, ...response.missing?.nodes ?? []])],
     partitions: Math.max(tally.missing.partitions, response.missing?.partitions ?? 0)};
   tally.last = response;
+}
+
+/**
+ * Returns whether a request has failed with a client error, and has therefore not been carried out.
+ *
+ * @param {any} failure
+ */
+function isRejection({status}) {
+  return status >= 400 && status < 500;
 }
 
 /**
@@ -143,27 +157,31 @@ function Examples({names, total}) {
 }
 
 /** @param {{run: Tally & {stopped?: boolean, failure?: any}, preview: Preview} & RemovalProperties} properties */
-function Outcome({run, preview, keeps, obstacle, remark}) {
-  const what = describe(Object.entries(run.counts).filter(([, n]) => n > 0));
+function Outcome({run, preview, keeps, keepsMessages, obstacle, remark}) {
+  const done = Object.entries(run.counts).filter(([, n]) => n > 0);
+  const what = run.isUncertain ? t('removal.atLeast', {what: describe(done)}) : describe(done);
+  const title = run.isUncertain && done.length === 0 ? t('removal.unknown') : keeps ? t('removal.doneFor', {what}) : t('removal.deleted', {what});
   const unfinished = run.last && obstacle?.(run.last);
   // The deletion of a tenant counts records, which do not compare with the kinds of its dry run.
-  const isLess = !('records' in run.counts) && Object.entries(preview.counts).some(([kind, n]) => (run.counts[kind] ?? 0) < n);
+  const isLess = !('records' in run.counts) && Object.entries(preview.counts)
+    .some(([kind, n]) => (run.counts[kind] ?? 0) < n && !(kind === 'messages' && run.last && keepsMessages?.(run.last)));
   const isWhole = !run.stopped && !run.failure && !unfinished && run.errors.length + run.missing.nodes.length + run.missing.partitions === 0;
-  return html`<${Notice} live kind=${isWhole ? 'good' : 'warning'} title=${keeps ? t('removal.doneFor', {what}) : t('removal.deleted', {what})}>
+  return html`<${Notice} live kind=${isWhole ? 'good' : 'warning'} title=${title}>
       ${run.stopped && html`<div>${t('removal.stopped')}</div>`}${unfinished && html`<div>${unfinished}</div>`}
       ${isLess && html`<div>${t('removal.previewHad', {what: describe(Object.entries(preview.counts))})} ${isWhole && t('removal.skipped')}</div>`}
-      ${run.failure?.status === 0 && html`<div>${t('removal.uncertain')}</div>`}<//>
+      ${run.isUncertain && html`<div>${t('removal.uncertain')}</div>`}<//>
     ${run.failure && html`<${Failure} failure=${run.failure} />`}<${Errors} tally=${run} />${run.last && remark?.(run.last)}`;
 }
 
 /** @param {RemovalProperties & {close: () => void}} properties */
 export function RemovalDialog(properties) {
-  const {title, targets, variant, confirm = title, keeps, harmless, immediate, newMessages, examples, obstacle, remark, done, close, children} = properties;
+  const {title, targets, variant, confirm = title, keeps, harmless, endsGroups, immediate, newMessages, examples, obstacle, remark, done, close, children} = properties;
   const preview = useWork(() => dryRun(targets));
   const [run, setRun] = useState(/** @type {object | null} */ (null));
   const [isOutdated, setOutdated] = useState(false);
   const [withNew, setWithNew] = useState(false);
   const isStopping = useRef(false);
+  const request = useRef(new AbortController());
   /** @type {Preview | null} */
   const found = preview.result;
 
@@ -173,14 +191,23 @@ export function RemovalDialog(properties) {
     let stopped = false;
     let failure;
     isStopping.current = false;
+    request.current = new AbortController();
+    const {signal} = request.current;
     setRun({...tally, busy: true});
     await forEach(covered.confirmed, tally, async ({send, token}) => {
       let next = token;
-      while (next && !isStopping.current) {
-        const response = await send({confirm: next, ...withNew && newMessages && {[newMessages]: true}});
-        add(tally, response);
-        next = response.effect.next;
-        setRun({...tally, busy: true});
+      try {
+        while (next && !isStopping.current) {
+          const response = await send({confirm: next, ...withNew && newMessages && {[newMessages]: true}}, signal);
+          add(tally, response);
+          next = response.effect.next;
+          setRun({...tally, busy: true});
+        }
+      } catch (cause) {
+        tally.isUncertain ||= !isRejection(cause);
+        if (!signal.aborted) {
+          throw cause;
+        }
       }
       stopped ||= Boolean(next);
     }).catch((cause) => {
@@ -196,14 +223,19 @@ export function RemovalDialog(properties) {
     }
   }
   const isComplete = (/** @type {Preview} */ covered) => covered.confirmed.every(({token}) => token);
+  const dropsBacklog = (/** @type {Preview} */ covered) => Boolean(endsGroups) && covered.counts.messages > 0;
   useEffect(() => {
-    preview.run().then((/** @type {Preview | null} */ covered) => immediate && covered && isComplete(covered) && start(covered));
+    preview.run().then((/** @type {Preview | null} */ covered) => immediate && covered && isComplete(covered) && !dropsBacklog(covered)
+      && start(covered));
   }, [variant]);
-  useEffect(() => () => {
+  function cancel() {
+    const running = request.current;
     isStopping.current = true;
-  }, []);
+    setTimeout(() => running.abort(), ABORT_MILLIS);
+  }
+  useEffect(() => cancel, []);
   function stop() {
-    isStopping.current = true;
+    cancel();
     setRun({...run});
   }
 
@@ -231,10 +263,12 @@ export function RemovalDialog(properties) {
       <${Errors} tally=${found} />${found.last && remark?.(found.last)}
       ${blocked && html`<${Notice} kind="warning" title=${blocked}>
         <button type="button" class="small" onClick=${() => preview.run()}>${t('common.tryAgain')}</button><//>`}
-      ${newMessages && html`<label class="check"><input type="checkbox" name="withNew" checked=${withNew}
+      ${dropsBacklog(found) && html`<${Notice} kind="warning" title=${t('removal.endsGroups')} />`}
+      ${newMessages && (!endsGroups || dropsBacklog(found) || isOutdated) && html`<label class="check"><input type="checkbox" name="withNew" checked=${withNew}
         onChange=${() => setWithNew(!withNew)} />${t('removal.withNewMessages')}</label>`}`}
     <div class="actions">
-      ${found && html`<button key="confirm" class=${harmless ? 'main' : 'main danger'} disabled=${Boolean(blocked) || !found.last}>${confirm}</button>`}
+      ${found && html`<button key="confirm" class=${harmless && !dropsBacklog(found) ? 'main' : 'main danger'}
+        disabled=${Boolean(blocked) || !found.last} onClick=${ignoreDoubleClick}>${confirm}</button>`}
       <button key="cancel" type="button" onClick=${close}>${t('common.cancel')}</button>
     </div></form><//>`;
 }

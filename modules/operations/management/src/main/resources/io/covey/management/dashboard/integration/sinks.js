@@ -2,10 +2,11 @@
 import {html, useState} from '../common/page.js';
 import {ask, useAnswer} from '../common/api.js';
 import {bytes, duration, naturally, number, t} from '../i18n/text.js';
-import {Answered, Applied, Badge, Card, ClientLink, Failure, Notice, Said, Table, Time, Title, address, useWork} from '../common/parts.js';
+import {Answered, Applied, Badge, Card, ClientLink, Dialog, Failure, Field, Notice, Said, Table, Time, Title, address, useWork} from '../common/parts.js';
 import {ExportCsv} from '../common/csv.js';
 import {Facts} from '../common/controls.js';
 import {RemovalDialog, target} from '../common/removal.js';
+import {useTenantsEnabled} from '../common/tenancy.js';
 import {Payload} from '../messages/payload.js';
 import {RuleTester} from './rule-tester.js';
 import {AddSection, CERTIFICATE_INPUTS, EditSection} from './section-form.js';
@@ -144,18 +145,43 @@ async function replay(path) {
     ${queued > 0 && html`<div>${t('sinks.replayedPending')}</div>`}<//>`;
 }
 
+/** @param {{path: string, tenant?: string, close: () => void, done: () => void}} properties */
+function PurgeLetters({path, tenant, close, done}) {
+  return html`<${RemovalDialog} title=${t('sinks.purge')} targets=${[target('DELETE', path, {tenant})]} close=${close} done=${done}>
+    <p>${tenant ? t('sinks.purgeTenantEffect', {tenant}) : t('sinks.purgeEffect')}</p><//>`;
+}
+
+/** @param {{path: string, close: () => void, done: () => void}} properties */
+function PurgeTenantLetters(properties) {
+  const [tenant, setTenant] = useState('');
+  /** @param {SubmitEvent} event */
+  function submit(event) {
+    event.preventDefault();
+    setTenant(new FormData(/** @type {HTMLFormElement} */ (event.target)).get('tenant'));
+  }
+  return tenant ? html`<${PurgeLetters} ...${properties} tenant=${tenant} />` : html`
+    <${Dialog} title=${t('sinks.purgeTenant')} close=${properties.close}><form class="stack" onSubmit=${submit}>
+      <${Field} label=${t('tenants.tenant')}><input name="tenant" required spellcheck=${false} /><//>
+      <div class="actions"><button class="main">${t('removal.preview')}</button>
+        <button type="button" onClick=${properties.close}>${t('common.cancel')}</button></div></form><//>`;
+}
+
 /** @param {{path: string, count: number, mayChange: boolean}} properties */
 export function DeadLetters({path, count, mayChange}) {
   const found = useAnswer(`${path}?limit=${DEAD_LETTERS_SHOWN}`, REFRESH_SECONDS);
   const work = useWork(() => replay(path).finally(found.reload));
-  const [isPurging, setPurging] = useState(false);
-  function purge() {
+  const [Purge, setPurge] = useState(null);
+  // The dead letters of a source are Kafka records, which have no tenant.
+  const hasTenants = useTenantsEnabled() && !path.startsWith('sources/');
+  /** @param {typeof PurgeLetters} dialog */
+  function open(dialog) {
     work.clear();
-    setPurging(true);
+    setPurge(() => dialog);
   }
   const actions = mayChange && count > 0 && html`
     <button class="small" disabled=${work.busy} onClick=${() => work.run()}>${t('sinks.replay')}</button>
-    <button class="small danger" disabled=${work.busy} onClick=${purge}>${t('sinks.purge')}</button>`;
+    <button class="small danger" disabled=${work.busy} onClick=${() => open(PurgeLetters)}>${t('sinks.purge')}</button>
+    ${hasTenants && html`<button class="small danger" disabled=${work.busy} onClick=${() => open(PurgeTenantLetters)}>${t('sinks.purgeTenant')}</button>`}`;
   /** @param {{deadLetters: DeadLetter[]}} response */
   const show = (response) => html`<${Table} label=${t('common.deadLetters')} rows=${response.deadLetters}
     empty=${t('sinks.noDeadLetters')} columns=${[...DEAD_LETTER_COLUMNS, KIND_COLUMN]} />
@@ -164,8 +190,7 @@ export function DeadLetters({path, count, mayChange}) {
   return html`<${Card} title=${t('common.deadLetters')} actions=${actions}>
     ${work.failure && html`<${Failure} failure=${work.failure} />`}
     ${work.result}
-    ${isPurging && html`<${RemovalDialog} title=${t('sinks.purge')} targets=${[target('DELETE', path)]} close=${() => setPurging(false)} done=${found.reload}>
-      <p>${t('sinks.purgeEffect')}</p><//>`}
+    ${Purge && html`<${Purge} path=${path} close=${() => setPurge(null)} done=${found.reload} />`}
     <${Answered} from=${found}>${show}<//><//>`;
 }
 

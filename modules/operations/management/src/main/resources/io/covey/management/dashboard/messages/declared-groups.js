@@ -61,8 +61,8 @@ function changedKeys(inputs, values, fields) {
  * @param {string} name
  * @param {unknown[][]} changes
  */
-function declare(name, changes) {
-  return write('PUT', `groups/${encodeURIComponent(name)}`, Object.fromEntries(changes));
+function declare(name, changes, createsOnly = false) {
+  return write('PUT', `groups/${encodeURIComponent(name)}`, Object.fromEntries(changes), {createsOnly});
 }
 
 /** @param {{value: string, unit?: string}} setting returns its value as it can be typed, such as 7d */
@@ -78,14 +78,7 @@ function withUnit({value, unit}) {
 function AddGroup({done}) {
   const inputs = [...IDENTITY, ...SETTINGS];
   /** @param {Fields} fields */
-  async function send(fields) {
-    // The list of the page is not refreshed while this dialog is open.
-    const {groups} = await write('GET', 'groups', undefined);
-    if (groups.some((/** @type {Group} */ group) => group.configured && group.name === fields.name)) {
-      throw new Error(String(t('section.exists', {name: fields.name})));
-    }
-    return declare(fields.name, changedKeys(inputs, {strategy: 'default', overflow: 'default'}, fields));
-  }
+  const send = (fields) => declare(fields.name, changedKeys(inputs, {strategy: 'default', overflow: 'default'}, fields), true);
   return html`<${Change} text=${t('declared.add')} kind="main" send=${send} done=${done}>
     <${Field} label=${t('bridges.name')}><input name="name" required pattern="[A-Za-z0-9][\\w\\-]*" spellcheck=${false} /><//>
     <${Inputs} inputs=${inputs} values=${{}} /><//>`;
@@ -119,7 +112,8 @@ function DeleteGroup({name, close, done}) {
   /** @param {{members: number, messages: number}} response */
   const remark = ({members, messages}) => members > 0 && html`<p>${t('declared.membersKeep', {members, messages})}</p>`;
   return html`<${RemovalDialog} title=${name} confirm=${t('declared.delete')} targets=${[target('DELETE', `groups/${encodeURIComponent(name)}`)]}
-    newMessages="force" remark=${remark} close=${close} done=${done}><p>${t('declared.deleteEffect')}</p><//>`;
+    newMessages="force" remark=${remark} keepsMessages=${(/** @type {{members: number}} */ {members}) => members > 0}
+    close=${close} done=${done}><p>${t('declared.deleteEffect')}</p><//>`;
 }
 
 /** @type {[unknown, (group: Group) => unknown, string?][]} */

@@ -1,19 +1,32 @@
 // A form to publish a message.
 import {html} from '../common/page.js';
 import {useState} from '../lib/hooks.js';
-import {ask} from '../common/api.js';
+import {ask, withQuery} from '../common/api.js';
 import {t} from '../i18n/text.js';
 import {Failure, Field, Notice, useWork} from '../common/parts.js';
 import {Duration} from '../common/controls.js';
 import {PropertyFields} from './properties.js';
 
-/** @param original a message whose payload, QoS and properties the form starts with */
-export function PublishForm({topic = '', original = {}, retained = false, done}) {
+async function requireNoRetained(topic) {
+  const {messages, missing} = await ask(withQuery('retained', {filter: topic, limit: 1, payloadBytes: 0}));
+  if (messages[0]?.topic === topic || missing.partitions > 0) {
+    throw new Error(missing.partitions > 0 ? t('retained.mayExist') : t('retained.exists', {topic}));
+  }
+}
+
+/**
+ * @param original a message whose payload, QoS and properties the form starts with
+ * @param createsOnly whether a topic that has a retained message is rejected
+ */
+export function PublishForm({topic = '', original = {}, retained = false, createsOnly = false, done}) {
   const {payload = '', encoding = 'text', qos = 1, properties} = original;
   const [message, setMessage] = useState({topic, payload, encoding, qos, properties, retain: retained, expirySeconds: ''});
   const set = (change) => setMessage({...message, ...change});
   const work = useWork(async () => {
     const {expirySeconds, ...body} = message;
+    if (createsOnly) {
+      await requireNoRetained(message.topic);
+    }
     const result = await ask('publish', {method: 'POST', body: expirySeconds === '' ? body : {...body, expirySeconds: Number(expirySeconds)}});
     done?.();
     return result;

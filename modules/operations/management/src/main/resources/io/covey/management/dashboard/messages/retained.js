@@ -104,5 +104,5 @@ export function Retained({parameters, mayChange}) {
     ${opened?.show === 'whole' && html`<${Whole} topic=${opened.topic} close=${close} />`}
     ${opened?.show === 'delete' && html`<${DeleteRetained} selection=${opened.selection} close=${close} done=${found.reload} />`}
     ${opened?.show === 'set' && html`<${Dialog} title=${opened.topic ? t('retained.replaceRetainedMessage') : t('retained.addRetainedMessage')} close=${close}>
-      ${opened.topic ? html`<${Replace} topic=${opened.topic} done=${found.reload} />` : html`<${PublishForm} retained done=${found.reload} />`}<//>`}`;
+      ${opened.topic ? html`<${Replace} topic=${opened.topic} done=${found.reload} />` : html`<${PublishForm} retained createsOnly done=${found.reload} />`}<//>`}`;
 }
