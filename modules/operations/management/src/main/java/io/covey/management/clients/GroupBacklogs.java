@@ -24,8 +24,8 @@ import java.util.function.Predicate;
  */
 final class GroupBacklogs {
 
-    /** Besides the declared groups, the 1,000 groups with the longest backlogs are examined. */
-    private static final int GROUPS_MAX = DeclaredGroups.GROUPS_MAX + 1_000;
+    /** How many groups are examined, the longest backlogs first. */
+    private static final int GROUPS_MAX = 1_000;
 
     private final Rankings rankings;
     private final Scan scan;

@@ -27,7 +27,7 @@ abstract class DashboardFixture {
                 2,
                 List.of(
                         "auth.allow-anonymous=true",
-                        "access.rules=allow all #",
+                        "access.rules=allow all #; allow subscribe $share/mail/#",
                         "listeners.acme.type=tcp",
                         "listeners.acme.port=0",
                         "listeners.acme.tenant=acme"));
