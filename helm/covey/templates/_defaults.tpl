@@ -1,26 +1,19 @@
-{{/* `helm upgrade --reuse-values` lacks the defaults of newer values. ReusedValuesTest compares these with values.yaml. */}}
-{{- define "covey.addedValues" }}
-clusterEncryption: ""
-formatVersion: auto
-rebalance: manual
-hotReload: true
-checkBeforeUpgrade: true
-replicaWatch: true
-merge: {}
-files: {text: {}, base64: {}}
-secretFiles: {existingSecret: "", values: {}}
-zone: {enabled: true, label: topology.kubernetes.io/zone, lookupNodes: false}
-management: {oidc: {}, service: {enabled: false, type: ClusterIP}, ingress: {enabled: false}}
-backup:
-  enabled: false
-  schedule: "0 2 * * *"
-  keep: 7
-  maxAge: 30h
-  s3: {encrypt: true, image: "rclone/rclone:1.73.3"}
-  resources: {requests: {cpu: 100m, memory: 256Mi}, limits: {memory: 1Gi}}
-networkPolicy: {egress: {enabled: false}}
-scaleDownGuard: {enabled: false}
-grafanaDashboard: {enabled: false, labels: {grafana_dashboard: "1"}}
+{{/*
+Rejects what is older than the previous release. `helm upgrade --reuse-values` keeps the defaults of the chart that was
+installed first, so a value that is added later needs a fallback in its template. ReusedValuesTest checks that.
+*/}}
+{{- define "covey.rejectOldReleases" }}
+{{- $old := `^v?0\.[1-4]\.\d+$` }}
+{{- $image := .Values.image }}
+{{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "covey.fullname" .) }}
+{{- $installed := dig "metadata" "labels" "app.kubernetes.io/version" "" $set }}
+{{- if and (regexMatch $old $installed) (dig "spec" "replicas" 0 $set) }}
+{{- fail (printf "a rolling upgrade needs Covey 0.5, but the running release is %s; upgrade to 0.5 first, or take a backup and stop all nodes (docs/guides/operate/upgrading.md)" $installed) }}
+{{- else if not (hasKey .Values "secretFiles") }}
+{{- fail "secretFiles: missing, because --reuse-values has kept the defaults of a chart before 0.5; use --reset-then-reuse-values instead" }}
+{{- else if and (eq (base $image.repository) "covey") (not $image.digest) (regexMatch $old (toString $image.tag)) }}
+{{- fail (printf "image.tag: %s is not allowed; this chart needs Covey 0.5 or newer" $image.tag) }}
+{{- end }}
 {{- end }}
 
 {{/* A drill has production's values, but must not share its addresses, its cluster secret, its alerts or its backup files. */}}
@@ -35,24 +28,4 @@ serviceMonitor: *disabled
 prometheusRule: *disabled
 grafanaDashboard: *disabled
 scaleDownGuard: *disabled
-{{- end }}
-
-{{- define "covey.fillDefaults" }}
-{{- /* This was the default of the charts without replicaWatch, and is too short for it. */}}
-{{- if and (not (hasKey .Values "replicaWatch")) (eq (int .Values.terminationGracePeriodSeconds) 150) }}
-{{- $_ := set .Values "terminationGracePeriodSeconds" 3600 }}
-{{- end }}
-{{- include "covey.fillMissing" (list .Values (include "covey.addedValues" . | fromYaml)) }}
-{{- if .Values.backup.drill }}{{ include "covey.merge" (list .Values (include "covey.drillValues" . | fromYaml)) }}{{ end }}
-{{- end }}
-
-{{/* Unlike Sprig's merge, this keeps false, and the operator's own labels and resources. Takes (list INTO FROM). */}}
-{{- define "covey.fillMissing" }}
-{{- range $key, $default := last . }}
-{{- if kindIs "invalid" (index (first $) $key) }}
-{{- $_ := set (first $) $key $default }}
-{{- else if and (kindIs "map" $default) (not (has $key (list "labels" "resources"))) }}
-{{- include "covey.fillMissing" (list (get (first $) $key) $default) }}
-{{- end }}
-{{- end }}
 {{- end }}

@@ -1,7 +1,8 @@
 {{/* Computes .State once: what follows from the values and from the installed objects. Its output is discarded. */}}
 {{- define "covey.init" }}
 {{ if not .State }}
-{{ include "covey.fillDefaults" . }}
+{{ include "covey.rejectOldReleases" . }}
+{{ if .Values.backup.drill }}{{ include "covey.merge" (list .Values (include "covey.drillValues" . | fromYaml)) }}{{ end }}
 {{ $name := include "covey.fullname" . }}
 {{ $set := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
 {{ $status := default dict $set.status }}

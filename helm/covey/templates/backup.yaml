@@ -116,32 +116,15 @@ spec:
           {{- if $s3.path }}
           {{- include "covey.rcloneDefaults" $s3 | nindent 10 }}
           {{- end }}
-          {{- $files := print "/backups/" $name "-????????T??????Z.backup" }}
-          options=$(covey {{ $task }} --help)
-          case $options in
-            *--store*) older= ;;
-            {{- if or $s3.path $backup.drill }}
-            *) echo "covey: backup.s3.path and backup.drill need Covey 0.4 or newer; set a newer image.tag" && exit 2 ;;
-            {{- else }}
-            *) older=true ;; # Covey 0.3 takes only the name of a file.
-            {{- end }}
-          esac
           {{- if $restores }}
-          set -- {{ $store }} --from {{ $backup.restore }} --config /etc/covey/restore/covey.yaml
-          if [ "$older" ]; then
-            files=$(ls {{ ternary $files (print "/backups/" $backup.restore) (eq $backup.restore "latest") }})
-            set -- --from "$(echo "$files" | tail -n 1)"
-          fi
           trap 'cat /data/restore.log' EXIT
-          covey restore "$@" --data /data/node --node {{ $name }}-0
+          covey restore {{ $store }} --from {{ $backup.restore }} --config /etc/covey/restore/covey.yaml --data /data/node --node {{ $name }}-0
             {{- if .State.clustered }} --cluster {{ squote .State.config.cluster.name }}{{ end }}
             {{- with int .State.config.cluster.partitions }} --partitions {{ . }}{{ end }}
             {{- if $backup.drill }} --drill{{ end }} >/data/restore.log 2>&1
           {{- else }}
-          set -- --management {{ $name }}-management:8080 --credentials /etc/covey/backup/credentials
-          [ "$older" ] || exec covey backup {{ $store }} --keep {{ $backup.keep }} --staging /backups "$@"
-          covey backup --to /backups/{{ $name }}-"$(date -u +%Y%m%dT%H%M%SZ)".backup "$@"
-          ls -r {{ $files }} | tail -n +{{ add1 $backup.keep }} | xargs -r rm -v
+          exec covey backup {{ $store }} --keep {{ $backup.keep }} --staging /backups \
+            --management {{ $name }}-management:8080 --credentials /etc/covey/backup/credentials
           {{- end }}
       {{- $variables := dict "COVEY_CLUSTER_FORMAT_VERSION" (and $restores (toString .Values.formatVersion | replace "auto" "")) }}
       {{- if $s3.path }}

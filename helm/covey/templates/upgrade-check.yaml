@@ -95,16 +95,7 @@ containers:
       - |
         # Some settings are checked against the maximum heap of a node, of which the check uses little.
         export COVEY_JAVA_OPTS="{{ with include "covey.bytes" $limits.memory | int64 }}-XX:MaxRAM={{ . }} {{ end }}-XX:MaxRAMPercentage=50 ${COVEY_JAVA_OPTS:-} -Xms32m -Xmn16m"
-        set -- --config /etc/covey/check/covey.yaml
-        options=$(covey check --help)
-        case $options in
-          *--upgrade*) set -- "$@" --upgrade /etc/covey/check ;;
-          {{- if and .Values.backup.enabled .Values.backup.s3.path }}
-          *) echo "covey: backup.s3.path needs Covey 0.4 or newer; set a newer image.tag, or use only backup.volume" && exit 2 ;;
-          {{- else }}
-          *) echo "covey: the running pods were not checked, because this image is older than the chart" ;;
-          {{- end }}
-        esac
+        set -- --config /etc/covey/check/covey.yaml --upgrade /etc/covey/check
         {{- $s3 := .Values.backup.s3 }}
         {{- $needsKey := and .Values.backup.enabled $s3.path $s3.encrypt }}
         {{- if $needsKey }}
@@ -120,10 +111,7 @@ containers:
         [ -n "$missing" ] || exec sh /etc/covey/check/start.sh check "$@" >/dev/null
         echo "covey: checking only the keys and values, because Secrets do not exist yet:$missing"
         {{- end }}
-        case $options in
-          *--file-only*) exec covey check --file-only "$@" ;;
-          *) echo "covey: nothing was checked, because this image has no covey check --file-only" ;;
-        esac
+        exec covey check --file-only "$@"
     {{- if not $fileOnly }}
     env:
       {{- include "covey.environment" . | nindent 6 }}

@@ -104,10 +104,7 @@ public final class ClientsApi {
             List<ClientSummary> clients,
             @Doc("the cursor to pass as `after` for the next page; null on the last page") @Nullable String next,
             Missing missing,
-            @Doc("the number of matching clients; only with sort, and not while a member runs an older " + "release")
-                    @OmitIfNull
-                    @Nullable
-                    Integer total,
+            @Doc("the number of matching clients; only with sort") @OmitIfNull @Nullable Integer total,
             @Doc("false if a search by user, address, listener or protocol stopped at 10,000 clients, or "
                             + "at 1,000 in the order of ids, so that only these were sorted and counted")
                     @OmitIfNull

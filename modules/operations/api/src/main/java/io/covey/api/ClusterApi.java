@@ -95,13 +95,12 @@ public final class ClusterApi {
             @OneOf({"read", "operate", "monitor", "publish"}) String role,
             @Doc("whether the caller has signed in through the dashboard, and so can sign out") boolean signedIn,
             @Doc("the name of the responding node") String node,
-            @Doc("the cluster name") String cluster,
-            @Doc("deprecated: always false") boolean localTrustWarning) {}
+            @Doc("the cluster name") String cluster) {}
 
     /** The response of {@link #NODES}. */
     public record ClusterStatus(
             @Doc("the cluster's name") String cluster,
-            @Doc("the highest severity of the findings; omitted before release 0.5")
+            @Doc("the highest severity of the findings")
                     @OneOf({"healthy", "warning", "critical"})
                     @OmitIfNull
                     @Nullable
@@ -120,7 +119,7 @@ public final class ClusterApi {
                     @OmitIfNull
                     @Nullable
                     Boolean quorumLost,
-            @OmitIfNull @Nullable BackupStatus backup,
+            BackupStatus backup,
             Missing missing) {}
 
     /** The response of {@link #CONFIRM_BACKUP}, and the value of {@link ClusterStatus#backup}. */

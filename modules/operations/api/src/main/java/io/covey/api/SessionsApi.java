@@ -54,7 +54,7 @@ public final class SessionsApi {
             .description("An existing session is never changed. The response follows when the session is replicated and"
                     + " all nodes have its routes.")
             .allowsSlashes()
-            .error(409, "A quota is reached, the upgrade is not complete, or the existing session lacks a subscription")
+            .error(409, "A quota is reached, or the existing session lacks a subscription")
             .build(SessionCreation.class, SessionCreated.class);
 
     public static final Endpoint<SessionImportRequest, SessionsImported> IMPORT = Endpoint.post(

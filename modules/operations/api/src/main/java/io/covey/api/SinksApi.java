@@ -68,7 +68,6 @@ public final class SinksApi {
     public record SinkList(
             List<SinkSummary> sinks,
             @Doc("the queues that removed sinks have left") List<SinkQueue> removed,
-            @Doc("always true, since every release from 0.1.0 on has sinks") boolean supported,
             Missing missing) {}
 
     /** An element of {@link SinkList#sinks}. */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The routes for MQTT users and their roles. */
 public final class UsersApi {
-    /** The maximum number of stored users in a response, which is more than Covey 0.3 could store. */
+    /** The maximum number of stored users in a response. */
     public static final int USERS_PER_RESPONSE_MAX = 250_000;
 
     public static final Endpoint<UserQuery, UserList> LIST = Endpoint.get("/api/v1/users")

@@ -57,19 +57,6 @@ class CommandReferenceTest {
                 .isEqualTo(reference());
     }
 
-    @Test
-    void earlierNamesOfCommandsAndOptionsStillWork() {
-        assertThat(parse("refusals").commandSpec().name()).isEqualTo("rejections");
-        assertThat(parse("kick", "a", "--end").hasMatchedOption("--delete")).isTrue();
-        CommandLine.ParseResult sessions = parse("sessions", "--absent", "30d", "--end", "--order", "absent");
-        assertThat(sessions.matchedOptionValue("--offline", "")).isEqualTo("30d");
-        assertThat(sessions.hasMatchedOption("--delete")).isTrue();
-    }
-
-    private static CommandLine.ParseResult parse(String... arguments) {
-        return Main.commandLine().parseArgs(arguments).subcommand();
-    }
-
     private static String reference() {
         List<CommandSpec> commands = Main.commandLine().getSubcommands().values().stream()
                 .distinct()
@@ -99,9 +86,6 @@ class CommandReferenceTest {
                         .append(line.replaceFirst("^(Example: )?((covey|source) .*)", "$1`$2`"))
                         .append('\n');
             }
-        }
-        for (String alias : command.aliases()) {
-            text.append("\nAlias: `covey ").append(alias).append("`\n");
         }
         List<ArgSpec> own = command.args().stream()
                 .filter(argument -> !argument.hidden())

@@ -52,7 +52,6 @@ public final class OpenApiRoutes implements Routes {
                 AccessGuard.grant(context).role().label(),
                 AccessGuard.isSignedIn(context),
                 nodeName,
-                clusterName,
-                false);
+                clusterName);
     }
 }

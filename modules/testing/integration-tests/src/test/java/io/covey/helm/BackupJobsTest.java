@@ -19,12 +19,6 @@ class BackupJobsTest {
     private static final String BACKUP = "backup: {enabled: true, keep: 2, " + VOLUME + "}";
     private static final String RESTORE = "backup: {restore: latest, " + VOLUME + "}";
 
-    /** The start of a script in place of {@code covey}, whose help has the options of this release. */
-    private static final String CURRENT = "[ $2 != --help ] || exec echo --store\n";
-
-    /** The start of a script in place of Covey 0.3, which has neither {@code --store} nor {@code --upgrade}. */
-    private static final String OLDER = "[ $2 != --help ] || exec echo --file-only\n";
-
     @AfterEach
     void uninstall() {
         FakeCluster.clear();
@@ -45,50 +39,8 @@ class BackupJobsTest {
 
         assertThat(Manifests.at(job, "activeDeadlineSeconds")).isEqualTo(14_400);
         assertThat(manifests.configuration()).contains("backup-max-age: 30h");
-        assertThat(new PodShell(directory)
-                        .run(script, CURRENT + "echo \"$@\"", Map.of())
-                        .output())
+        assertThat(new PodShell(directory).run(script, "echo \"$@\"", Map.of()).output())
                 .startsWith("backup --prefix demo-covey --store /backups --keep 2 ");
-    }
-
-    @Test
-    void anOlderImageBacksUpToAVolumeAndDeletesOnlyAfterASuccess(@TempDir Path directory) throws Exception {
-        String script = String.valueOf(Manifests.at(
-                Chart.render(BACKUP).get("CronJob", Chart.NAME + "-backup"),
-                "spec.jobTemplate.spec.template.spec.containers.0.command.2"));
-        PodShell pod = new PodShell(directory);
-        Path oldest = pod.write("backups/demo-covey-20200101T020000Z.backup", "");
-        Path older = pod.write("backups/demo-covey-20200102T020000Z.backup", "");
-        Path newest = pod.write("backups/demo-covey-20200103T020000Z.backup", "");
-
-        assertThat(pod.run(script, OLDER + "exit 1", Map.of()).status()).isOne();
-        assertThat(oldest).exists();
-        assertThat(pod.run(script, OLDER + "[ $2 = --to ] && touch $3", Map.of())
-                        .status())
-                .isZero();
-        assertThat(older).doesNotExist();
-        assertThat(newest).exists();
-    }
-
-    @Test
-    void anOlderImageRestoresFromAVolumeButRunsNoDrill(@TempDir Path directory) throws Exception {
-        PodShell pod = new PodShell(directory);
-        String covey = OLDER + "echo \"$@\"";
-        String latest = restoreScript(RESTORE);
-        pod.write("data/restore.log", "");
-        assertThat(pod.run(latest, covey, Map.of()).status()).as("no file").isNotZero();
-
-        String first = "demo-covey-20200101T020000Z.backup";
-        pod.write("backups/" + first, "");
-        pod.write("backups/demo-covey-20200102T020000Z.backup", "");
-        assertThat(pod.run(latest, covey, Map.of()).output())
-                .startsWith("restore --from /backups/demo-covey-20200102T020000Z.backup --data ");
-        assertThat(pod.run(restoreScript(RESTORE.replace("latest", first)), covey, Map.of())
-                        .output())
-                .startsWith("restore --from /backups/" + first);
-        assertThat(pod.run(restoreScript(RESTORE.replace("latest", "latest, drill: true")), covey, Map.of())
-                        .output())
-                .endsWith("set a newer image.tag\n");
     }
 
     @Test
@@ -109,7 +61,7 @@ class BackupJobsTest {
         PodShell pod = new PodShell(directory);
         Path log = pod.write("data/restore.log", "");
 
-        PodShell.Outcome outcome = pod.run(script, CURRENT + "echo \"$@\"; exit 2", Map.of());
+        PodShell.Outcome outcome = pod.run(script, "echo \"$@\"; exit 2", Map.of());
 
         assertThat(outcome.status()).isEqualTo(2);
         assertThat(outcome.output())
@@ -163,9 +115,7 @@ class BackupJobsTest {
         PodShell pod = new PodShell(directory);
         pod.write("data/restore.log", "");
         return pod.run(
-                String.valueOf(Manifests.at(container, "command.2")),
-                CURRENT + "echo \"$@\"; env | grep ^RCLONE_",
-                variables);
+                String.valueOf(Manifests.at(container, "command.2")), "echo \"$@\"; env | grep ^RCLONE_", variables);
     }
 
     @Test

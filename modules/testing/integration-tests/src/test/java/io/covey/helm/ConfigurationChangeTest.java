@@ -15,8 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Which changes of the configuration restart pods, and what keeps an invalid one from running pods. */
 class ConfigurationChangeTest {
     private static final String SINK = "config: {sinks: {hook: {type: http, url: 'http://app/', topics: 'a/#'}}}";
-    private static final String COVEY =
-            "[ \"$2\" != --help ] || exec echo --file-only --upgrade; echo \"covey $*\" >&2";
+    private static final String COVEY = "echo \"covey $*\" >&2";
 
     @TempDir
     Path root;
@@ -90,7 +89,8 @@ class ConfigurationChangeTest {
 
     @Test
     void theBackupAgeRestartsNoPodUnlessTheImageIsOlder() {
-        String backup = "backup: {enabled: true, volume: {emptyDir: {}}, maxAge: %s}\nimage: {tag: %s}";
+        String backup =
+                "backup: {enabled: true, volume: {emptyDir: {}}, maxAge: %s}\nimage: {repository: own, tag: %s}";
 
         assertThat(upgrade(backup.formatted("2h", "latest")).pod())
                 .isEqualTo(upgrade(backup.formatted("3h", "latest")).pod());
@@ -205,21 +205,17 @@ class ConfigurationChangeTest {
                         .toString())
                 .doesNotContain("created-by");
         assertThat(pod.run(checkScript(values), COVEY, Map.of()).output()).contains("covey check --file-only");
-        assertThat(pod.run(checkScript(values), "true", Map.of()).output()).contains("nothing was checked");
     }
 
     @Test
-    void onlyAnImageOfThisChartComparesPodsAndUploadsBackups() throws IOException, InterruptedException {
+    void theCheckRequiresTheKeyOfEncryptedBackups() throws IOException, InterruptedException {
         PodShell pod = new PodShell(root);
         String script = checkScript("backup: {enabled: true, s3: {path: b/p, existingSecret: s3}}");
         String toVolume = checkScript("backup: {enabled: true, volume: {emptyDir: {}}}");
 
         assertThat(pod.run(script, COVEY, Map.of()).status()).isZero();
-        assertThat(pod.run(script, "echo --file-only", Map.of()).status()).isEqualTo(2);
         pod.write("etc/covey/s3/AWS_ACCESS_KEY_ID", "x");
         assertThat(pod.run(script, COVEY, Map.of()).output()).contains("needs the key RCLONE_CRYPT_PASSWORD");
-        assertThat(pod.run(toVolume, "echo --file-only", Map.of()).status()).isZero();
-        assertThat(pod.run(checkScript("{}"), "echo --file-only", Map.of()).output())
-                .contains("pods were not checked");
+        assertThat(pod.run(toVolume, COVEY, Map.of()).status()).isZero();
     }
 }

@@ -157,7 +157,7 @@ final class NodeFindings {
     private void checkDrops(NodeLoad load) {
         Map<String, Long> recent = new TreeMap<>(Objects.requireNonNullElse(load.recentDrops(), Map.of()));
         recent.remove("deleted"); // an operator has intended these
-        Long recentlyEvicted = recent.remove(EVICTED);
+        recent.remove(EVICTED); // evictions have their own finding
         Evictions evictions = load.evictions();
         if (evictions != null && evictions.ageSeconds() < EVICTION_SHOWN.toSeconds()) {
             found.add(finding(
@@ -165,11 +165,6 @@ final class NodeFindings {
                             "has evicted " + evictions.messages() + " queued messages since its start, most recently "
                                     + age(evictions.ageSeconds()) + " ago")
                     .withCount(evictions.messages()));
-        } else if (recentlyEvicted != null) { // all that release 0.4 reports
-            found.add(finding(
-                            FindingKind.MESSAGES_EVICTED,
-                            "has evicted " + recentlyEvicted + " queued messages in the last minute")
-                    .withCount(recentlyEvicted));
         }
         recent.forEach((reason, count) -> found.add(finding(
                         FindingKind.MESSAGES_DROPPED,

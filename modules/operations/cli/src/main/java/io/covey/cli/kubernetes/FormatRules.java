@@ -53,7 +53,7 @@ record FormatRules(String host, int port, Consumer<String> reject, Consumer<Stri
         } catch (UnknownHostException stopped) {
             throw new IOException("no node is running", stopped);
         }
-        String reason = "no node reports its format version, which needs a serving node of Covey 0.5 or newer";
+        String reason = "no serving node reports its format version";
         for (int i = 0; i < Math.min(nodes.length, NODES_MAX); i++) {
             try (Download metrics = Download.open(urlOf(nodes[i]), TIMEOUT)) {
                 Matcher found =

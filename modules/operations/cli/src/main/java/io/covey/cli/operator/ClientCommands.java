@@ -96,7 +96,7 @@ public final class ClientCommands {
         @Override
         public Integer call() throws InterruptedException {
             String wanted = state == null ? null : state.strip().toLowerCase(Locale.ROOT);
-            if (wanted != null && !List.of("", "connected", "offline", "away").contains(wanted)) {
+            if (wanted != null && !List.of("", "connected", "offline").contains(wanted)) {
                 throw new ConfigurationException(
                         "--state: '" + state + "' is not allowed; expected connected or offline");
             }
@@ -400,9 +400,7 @@ public final class ClientCommands {
         @Parameters(paramLabel = "CLIENT-ID", description = "the exact client id")
         String clientId = "";
 
-        @Option(
-                names = {"--delete", "--end"},
-                description = "also delete the session, including its subscriptions and queue")
+        @Option(names = "--delete", description = "also delete the session, including its subscriptions and queue")
         boolean deleteSession;
 
         @Mixin

@@ -110,7 +110,6 @@ public final class ClusterCommands {
     /** Implements {@code covey rejections}. */
     @Command(
             name = "rejections",
-            aliases = "refusals",
             description = "Lists refused connections and protocol errors with their reasons, newest first.")
     public static final class RejectionsCommand extends OperatorCommand {
         @Parameters(arity = "0..1", paramLabel = "CLIENT-ID", description = "only client ids that contain this text")

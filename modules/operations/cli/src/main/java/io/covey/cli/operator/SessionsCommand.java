@@ -38,10 +38,9 @@ import picocli.CommandLine.Parameters;
 public final class SessionsCommand implements Callable<Integer> {
     private static final int INCOMPLETE = 1;
 
-    /** The sort order of the list. {@code ABSENT} is a synonym of {@code OFFLINE}. */
+    /** The sort order of the list. */
     enum Order {
         OFFLINE,
-        ABSENT,
         QUEUE
     }
 
@@ -53,7 +52,7 @@ public final class SessionsCommand implements Callable<Integer> {
     String clientIds;
 
     @Option(
-            names = {"--offline", "--absent"},
+            names = "--offline",
             paramLabel = "TIME",
             description = "only sessions that have been offline for at least this long, such as 90s, 15m, 12h, 30d")
     @Nullable
@@ -72,7 +71,7 @@ public final class SessionsCommand implements Callable<Integer> {
     int max = 50;
 
     @Option(
-            names = {"--delete", "--end"},
+            names = "--delete",
             description = "delete the selected offline sessions, including their subscriptions and queues")
     boolean delete;
 

@@ -17,9 +17,7 @@ import io.covey.api.ConnectionTestApi.TestResult;
 import io.covey.api.DeadLettersApi;
 import io.covey.api.ExportApi;
 import io.covey.api.ExportApi.ExportedState;
-import io.covey.api.UsersApi;
 import io.covey.api.health.HealthFinding;
-import io.covey.api.verdict.HealthVerdict;
 import io.covey.cli.rest.ApiResponse;
 import io.covey.cli.terminal.Table;
 import io.covey.cli.terminal.Terminal;
@@ -91,9 +89,7 @@ public final class StatusCommands {
                 printHealth(cluster);
                 printStopSafety(cluster);
                 printFormat(nodes);
-                if (cluster.backup() != null) { // release 0.3 does not report it
-                    System.out.println(backupLine(cluster.backup()));
-                }
+                System.out.println(backupLine(cluster.backup()));
                 nodes.forEach(StatusCommand::printPlugins);
                 nodes.forEach(node -> MemoryLines.of(node.name(), node.memory())
                         .forEach(line -> System.out.println(printable(line))));
@@ -112,11 +108,11 @@ public final class StatusCommands {
         }
 
         private static void printStopSafety(ClusterStatus cluster) {
-            if (cluster.safeToStop() != null) { // release 0.1 does not report it
-                System.out.println();
-                System.out.println("Safe to stop one node: "
-                        + (cluster.safeToStop() ? "yes" : "no (" + String.join("; ", cluster.stopBlockers()) + ")"));
-            }
+            System.out.println();
+            System.out.println("Safe to stop one node: "
+                    + (Boolean.TRUE.equals(cluster.safeToStop())
+                            ? "yes"
+                            : "no (" + String.join("; ", cluster.stopBlockers()) + ")"));
         }
 
         /** Prints the newest version that any node writes, since that decides whether a rollback is possible. */
@@ -163,11 +159,9 @@ public final class StatusCommands {
         }
 
         private static void printHealth(ClusterStatus cluster) {
-            // A node before release 0.5 sends no verdict.
-            ClusterStatus verdict = cluster.health() == null ? HealthVerdict.apply(cluster, List.of()) : cluster;
             System.out.println();
-            System.out.println("Health: " + verdict.health());
-            for (HealthFinding finding : verdict.findings()) {
+            System.out.println("Health: " + cluster.health());
+            for (HealthFinding finding : cluster.findings()) {
                 String detail = finding.detail() + finding.error();
                 System.out.println(
                         printable((finding.severity().equals(HealthFinding.CRITICAL) ? "Critical: " : "Warning: ")
@@ -271,7 +265,7 @@ public final class StatusCommands {
             if (all && users) {
                 throw new ConfigurationException("--all and --users cannot be combined");
             }
-            Integer limit = all || json() || fitsOnePage() ? null : UsersCommand.PAGE_USERS;
+            Integer limit = all || json() ? null : UsersCommand.PAGE_USERS;
             ApiResponse<ExportedState> response =
                     client().send(ExportApi.EXPORT, new ExportApi.ExportQuery(limit, null));
             if (json()) {
@@ -295,14 +289,6 @@ public final class StatusCommands {
                 printOmitted(response.value());
             }
             return 0;
-        }
-
-        /** Returns whether the export needs no pages, which Covey 0.3 does not support. */
-        private boolean fitsOnePage() throws InterruptedException {
-            return client().send(UsersApi.LIST, new UsersApi.UserQuery(null, 1, null, null))
-                            .value()
-                            .total()
-                    <= UsersApi.USERS_PER_RESPONSE_MAX;
         }
 
         private static void printOmitted(ExportedState state) {

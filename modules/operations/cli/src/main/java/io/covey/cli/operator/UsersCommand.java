@@ -404,7 +404,7 @@ public final class UsersCommand extends AdminCommand {
         return text + describe(": ", result.users()) + describe("; roles: ", result.roles());
     }
 
-    /** Returns the empty string if all counts are 0, as they are in the response of an earlier release. */
+    /** Returns the empty string if all counts are 0. */
     private static String describe(String prefix, ImportTally tally) {
         return tally.equals(new ImportTally(0, 0, 0, 0))
                 ? ""

@@ -89,7 +89,7 @@ public final class ManagementClient {
     /**
      * Sends a conditional request. Returns nothing if its subject no longer has this version.
      *
-     * @param version empty for a node of Covey 0.1, which has no versions
+     * @param version empty for an unconditional request
      */
     public <Q, R> Optional<ApiResponse<R>> sendIfMatch(Endpoint<Q, R> endpoint, Q request, String version)
             throws InterruptedException {

@@ -149,7 +149,7 @@ public final class StorageCommands {
         private BackupContents download(Path target) throws InterruptedException {
             try (Download response = request()) {
                 BackupContents contents = save(response, target);
-                confirm(response);
+                confirm();
                 return contents;
             }
         }
@@ -163,7 +163,7 @@ public final class StorageCommands {
                 BackupContents contents = files.add(name.file(), target -> save(response, target));
                 Terminal.out(spec)
                         .println("wrote " + contents.summary() + " to " + name.file() + " in " + store.location);
-                confirm(response);
+                confirm();
                 Optional<RestoreMarker> marker = RestoreMarker.of(name, response.header(ClusterApi.RESTORED_HEADER));
                 if (marker.isPresent() && !files.list().contains(marker.get().file())) {
                     files.addEmpty(marker.get().file());
@@ -182,10 +182,7 @@ public final class StorageCommands {
         }
 
         /** Resets the age of the last backup. The file is usable even if that fails. */
-        private void confirm(Download response) throws InterruptedException {
-            if (response.header(ClusterApi.CLUSTER_ID_HEADER).isEmpty()) {
-                return; // a node of Covey 0.3 or earlier
-            }
+        private void confirm() throws InterruptedException {
             try {
                 node.client(Duration.ofSeconds(timeoutSeconds)).send(ClusterApi.CONFIRM_BACKUP);
             } catch (ConfigurationException failure) {

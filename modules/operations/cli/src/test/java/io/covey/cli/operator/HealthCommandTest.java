@@ -99,8 +99,7 @@ class HealthCommandTest {
     void everyCommandTellsItsOptionsAndTheVersion() {
         for (String command : Main.commandLine().getSubcommands().keySet()) {
             assertThat(run(command, "--help")).as(command).isZero();
-            String name = command.equals("refusals") ? "rejections" : command; // an alias
-            assertThat(told.toString()).contains("Usage: covey " + name);
+            assertThat(told.toString()).contains("Usage: covey " + command);
         }
         told.getBuffer().setLength(0);
         assertThat(run("--help")).isZero();

@@ -4,8 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.covey.api.ClusterApi.ClusterStatus;
+import io.covey.api.binding.ApiJson;
+import io.covey.api.verdict.HealthVerdict;
 import io.covey.cli.Main;
 import io.covey.cli.rest.ManagementClient;
+import io.vertx.core.json.JsonObject;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -15,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntFunction;
@@ -257,11 +262,11 @@ class OperatorOutputTest {
                   {'name': 'c', 'state': 'ready', 'queuesOnDisk': {'bytes': 1, 'warningBytes': 2}}]}
                 """;
 
-        assertThat(run("status", 200, nodes, 0))
+        assertThat(run("status", 200, withVerdict(nodes), 0))
                 .contains("Format version: 8 (9 is supported; node a)\n")
                 .containsOnlyOnce("Warning")
                 .contains("disk of b are near their limit: 2 of 3 MiB.", "loss of a node", "largest queues: erp");
-        assertThat(run("status", 200, nodes.replace("8", "9"), 0)).contains("Format version: 9\n");
+        assertThat(run("status", 200, withVerdict(nodes.replace("8", "9")), 0)).contains("Format version: 9\n");
     }
 
     @Test
@@ -272,15 +277,13 @@ class OperatorOutputTest {
                   {'name': 'a', 'state': 'ready', 'evictions': {'messages': 900, 'ageSeconds': 7500}},
                   {'name': 'b', 'state': 'ready', 'evictions': {'messages': 30, 'ageSeconds': 4},
                    'recentDrops': {'absent_session': 20, 'queue_full': 7}},
-                  {'name': 'old', 'state': 'ready', 'recentDrops': {'absent_session': 5}},
                   {'name': 'idle', 'state': 'ready'}]}
                 """;
 
-        assertThat(run("status", 200, nodes, 0).lines().filter(line -> line.startsWith("Warning")))
+        assertThat(run("status", 200, withVerdict(nodes), 0).lines().filter(line -> line.startsWith("Warning")))
                 .containsExactly(
                         "Warning: a has evicted 900 queued messages since its start, most recently 2 h 5 min ago.",
                         "Warning: b has evicted 30 queued messages since its start, most recently 4 s ago.",
-                        "Warning: old has evicted 5 queued messages in the last minute.",
                         "Warning: b has dropped 7 messages in the last minute: queue_full.");
     }
 
@@ -295,15 +298,22 @@ class OperatorOutputTest {
         assertThat(statusWithMemory(144, 144, 48)).contains("uses its failover reserve", "is too small");
     }
 
+    /** Adds the findings, as the responding node does. */
+    private static String withVerdict(String status) {
+        ClusterStatus given = ApiJson.read(new JsonObject(status.replace('\'', '"')), ClusterStatus.class);
+        return ApiJson.format(HealthVerdict.apply(given, List.of())).replace("'", "\\u0027");
+    }
+
     private String statusWithMemory(int heldMib, int neededMib, int reserveMib) throws IOException {
         return run(
                 "status",
                 200,
-                """
+                withVerdict(
+                        """
                 {'nodes': [{'name': 'a', 'state': 'ready', 'memoryBytes': %d, 'memoryBytesMax': %d,
                   'failoverMemory': {'neededBytes': %d, 'reserveBytes': %d, 'reserveBytesMax': %d}}]}
                 """
-                        .formatted(heldMib << 20, 100 << 20, neededMib << 20, reserveMib << 20, 40 << 20),
+                                .formatted(heldMib << 20, 100 << 20, neededMib << 20, reserveMib << 20, 40 << 20)),
                 0);
     }
 

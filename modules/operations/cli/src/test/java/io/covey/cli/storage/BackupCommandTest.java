@@ -2,6 +2,7 @@ package io.covey.cli.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.api.ClusterApi;
 import io.covey.bucket.ApplyContext;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.batch.Batch;
@@ -53,6 +54,7 @@ class BackupCommandTest {
     Path directory;
 
     private Path file = Path.of("");
+    private boolean expectsConfirmation;
     private List<String> request = List.of();
     private final StringWriter printed = new StringWriter();
 
@@ -77,7 +79,15 @@ class BackupCommandTest {
     private int backUp(String response, boolean hangs, String... options) throws Exception {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             CompletableFuture<List<String>> served = CompletableFuture.supplyAsync(
-                    () -> serve(server, response, hangs), task -> new Thread(task).start());
+                    () -> {
+                        List<String> head = serve(server, response, hangs);
+                        if (expectsConfirmation) {
+                            assertThat(serve(server, OK + "{}", false).get(0))
+                                    .contains(ClusterApi.CONFIRM_BACKUP.path());
+                        }
+                        return head;
+                    },
+                    task -> new Thread(task).start());
             List<String> arguments = new ArrayList<>(List.of(
                     "backup", "--management", "http://127.0.0.1:" + server.getLocalPort(), "--to", file.toString()));
             arguments.addAll(List.of(options));
@@ -114,6 +124,7 @@ class BackupCommandTest {
     @Test
     void aValidBackupReplacesTheFile() throws Exception {
         Path token = Files.writeString(directory.resolve("token"), "secret\n");
+        expectsConfirmation = true;
 
         assertThat(backUp(OK + BACKUP, false, "--credentials", token.toString()))
                 .isZero();

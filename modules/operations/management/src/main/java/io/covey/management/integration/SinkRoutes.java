@@ -118,7 +118,7 @@ public final class SinkRoutes implements Routes, FindingSource {
                     removed.add(SinkViews.backlog(name, backlog));
                 }
             });
-            reply.send(new SinkList(configured, removed, true, all.missing()));
+            reply.send(new SinkList(configured, removed, all.missing()));
         });
     }
 

@@ -50,7 +50,11 @@ class StoredUsersTest {
                 .collect(Collectors.joining("", "user,password_hash\n", ""));
         Path file = directory.resolve("users.csv");
         try (ClusterProcesses cluster = ClusterProcesses.start(
-                3, List.of("auth.password-file=" + passwords, "access.allow-without-rules=true"))) {
+                3,
+                List.of(
+                        "auth.password-file=" + passwords,
+                        "access.allow-without-rules=true",
+                        "auth.rehash-passwords=false"))) {
             Files.writeString(file, csv + "last,plain");
             assertThat(covey(cluster, 2, "users", "import", file.toString()))
                     .contains("line " + (USERS + 2) + ": unsupported");

@@ -21,14 +21,13 @@ public record Release(String version) {
     /** The Packet Identifier of the stored QoS 2 publishes that await PUBREL. */
     public static final int UNRELEASED_ID = 777;
 
+    /** The fixtures that describe an interface instead of stored data. Only the latest release keeps them. */
+    private static final Set<String> LATEST_ONLY = Set.of("names.txt", "values.yaml");
+
     /** The builds that predate a fixture. Every other one must have it. */
     private static final Map<String, Set<String>> PREDATING = Map.of(
             "one.backup.xz",
             Set.of("dev-9183d44"),
-            "names.txt",
-            Set.of("dev-9183d44"),
-            "values.yaml",
-            Set.of("dev-9183d44", "dev-bb93239"),
             "features.tar.xz",
             Set.of("dev-9183d44", "dev-bb93239"),
             "queues.tar.xz",
@@ -47,8 +46,16 @@ public record Release(String version) {
         }
     }
 
+    public static Release latest() throws IOException {
+        List<Release> sample = oldestAndLatest(all());
+        return sample.get(sample.size() - 1);
+    }
+
     /** Returns the releases that must have this fixture, whether or not the file exists. */
     public static List<Release> with(String fixture) throws IOException {
+        if (LATEST_ONLY.contains(fixture)) {
+            return List.of(latest());
+        }
         Set<String> predating = PREDATING.getOrDefault(fixture, Set.of());
         return all().stream()
                 .filter(release -> !predating.contains(release.version()))

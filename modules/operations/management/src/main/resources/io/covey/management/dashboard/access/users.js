@@ -18,10 +18,8 @@ const PER_PAGE = 100;
 const pathOf = (user) => `users/${encodeURIComponent(user)}`;
 const rulesOf = (owner) => owner.rules.length === 0 ? '–' : owner.rules.map((rule) => html`<div><code><${Said} text=${rule} /></code></div>`);
 
-/** Leaves the field out where that means the same, because a node of an earlier release rejects it. */
-function attributesOf(text, user) {
-  const pairs = linesOf(text).map((line) => line.match(/^([^=]*)=?(.*)$/).slice(1).map((part) => part.trim()));
-  return pairs.length > 0 || Object.keys(user?.attributes ?? {}).length > 0 ? Object.fromEntries(pairs) : undefined;
+function attributesOf(text) {
+  return Object.fromEntries(linesOf(text).map((line) => line.match(/^([^=]*)=?(.*)$/).slice(1).map((part) => part.trim())));
 }
 
 function RulesField({rules = []}) {
@@ -32,7 +30,7 @@ function RulesField({rules = []}) {
 /** Adds a user, or edits the rules and roles of `user`. */
 function EditUser({user, roles, done}) {
   const [noPassword, setNoPassword] = useState(false);
-  const profile = (fields, form) => ({rules: linesOf(fields.rules), roles: form.getAll('role'), attributes: attributesOf(fields.attributes, user)});
+  const profile = (fields, form) => ({rules: linesOf(fields.rules), roles: form.getAll('role'), attributes: attributesOf(fields.attributes)});
   const review = (fields, form) => effectOf({user: {name: user?.name ?? fields.name, ...profile(fields, form)}});
   function send(fields, form) {
     const body = {password: fields.password, noPassword: noPassword || undefined, ...profile(fields, form)};

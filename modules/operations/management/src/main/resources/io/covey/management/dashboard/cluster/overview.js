@@ -43,11 +43,10 @@ function Figure({name, value, href}) {
 /** Refused clients are listed with the findings, but are no part of the verdict. Only a current response has a verdict. */
 function Findings({nodes, isStale}) {
   const refusals = useAnswer(`refusals?limit=${REFUSALS_MAX}`, REFUSALS_SECONDS);
-  const hasVerdict = Boolean(nodes.health) && !isStale; // a node before release 0.5 sends none
   return html`${isStale && html`<${Notice} kind="warning" title=${t('overview.healthUnknown')} />`}
-    ${hasVerdict && nodes.findings.length === 0 && html`<${Notice} kind="good" title=${t('overview.clusterHealthy')}>
+    ${!isStale && nodes.findings.length === 0 && html`<${Notice} kind="good" title=${t('overview.clusterHealthy')}>
       ${t('overview.healthyDetail', {n: nodes.nodes.filter((node) => node.state === 'ready').length, all: nodes.nodes.length})}<//>`}
-    <${FindingList} findings=${findings(nodes, refusals.answer?.refusals ?? [])} isComplete=${hasVerdict && Boolean(refusals.answer)} />`;
+    <${FindingList} findings=${findings(nodes, refusals.answer?.refusals ?? [])} isComplete=${!isStale && Boolean(refusals.answer)} />`;
 }
 
 function Charts({history, chosen}) {
