@@ -85,7 +85,7 @@ clusterSecret:
 # installation and for a release that requires it. Otherwise it means permissive, which encrypts whenever both nodes can.
 clusterEncryption: ""
 
-# The newest format version that the cluster may write. Set 14 in the upgrade from Covey 0.5, or 13 from 0.4, to keep a
+# The newest format version that the cluster may write. Set 14 in the upgrade from Covey 0.5 to keep a
 # rollback possible, and auto afterwards. A version that was raised cannot be lowered (docs/guides/operate/upgrading.md).
 formatVersion: auto
 
