@@ -157,7 +157,9 @@
                   <exclude>io.vertx:vertx-eventbus-bridge-common</exclude>
                   <exclude>org.webjars.npm:*</exclude>
                   <exclude>org.commonmark:*</exclude>
-                  <exclude>com.nimbusds:*</exclude>
+                  <exclude>com.nimbusds:oauth2-oidc-sdk</exclude>
+                  <exclude>com.nimbusds:content-type</exclude>
+                  <exclude>com.nimbusds:lang-tag</exclude>
                   <exclude>net.minidev:*</exclude>
                   <exclude>org.ow2.asm:*</exclude>
                   <exclude>com.github.stephenc.jcip:*</exclude>
@@ -184,6 +186,7 @@
                     <exclude>META-INF/*.DSA</exclude>
                     <exclude>META-INF/*.RSA</exclude>
                     <exclude>META-INF/maven/**</exclude>
+                    <exclude>META-INF/proguard/**</exclude>
                     <exclude>META-INF/native-image/**</exclude>
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <exclude>META-INF/*.kotlin_module</exclude>
@@ -268,8 +271,8 @@
                   <shadedPattern>io.covey.lib.bouncycastle</shadedPattern>
                 </relocation>
                 <relocation>
-                  <pattern>org.jose4j</pattern>
-                  <shadedPattern>io.covey.lib.jose4j</shadedPattern>
+                  <pattern>com.nimbusds</pattern>
+                  <shadedPattern>io.covey.lib.nimbusds</shadedPattern>
                 </relocation>
                 <relocation>
                   <pattern>org.snakeyaml</pattern>

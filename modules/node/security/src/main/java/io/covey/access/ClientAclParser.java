@@ -2,12 +2,11 @@ package io.covey.access;
 
 import io.covey.access.RuleTree.Entry;
 import io.covey.config.ConfigurationException;
+import java.text.ParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.jose4j.json.JsonUtil;
-import org.jose4j.lang.JoseException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,14 +35,14 @@ final class ClientAclParser {
     /** Parses the rules in a JSON object. Returns null if it has no {@code acl} field. */
     static @Nullable RuleTree of(String json, ClientIdentity client) {
         try {
-            Map<String, Object> fields = JsonUtil.parseJson(json);
+            Map<String, Object> fields = JsonObjects.parse(json);
             if (fields.size() == 1 && fields.get(ClientIdentity.PLUGIN_RULES) instanceof List<?> lines) {
                 return tree(
                         lines.stream().map(line -> parse(String.valueOf(line))).toList(), client);
             }
             Object acl = fields.get(ClientIdentity.ACL);
             return acl == null ? null : tree(rules(acl), client);
-        } catch (JoseException | ConfigurationException error) {
+        } catch (ParseException | ConfigurationException error) {
             String why = String.valueOf(error.getMessage());
             return tree(
                     List.of(new Rule(

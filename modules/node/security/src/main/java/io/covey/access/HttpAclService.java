@@ -4,14 +4,13 @@ import io.covey.config.AccessKeys;
 import io.covey.config.Configuration;
 import io.covey.outbound.HttpSettings;
 import java.io.IOException;
+import java.text.ParseException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jose4j.json.JsonUtil;
-import org.jose4j.lang.JoseException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -99,9 +98,9 @@ final class HttpAclService {
     /** Detects a response such as {"error": "..."}, which must not count as "no rules for this client". */
     private static boolean isOtherObject(String body) {
         try {
-            Map<String, Object> fields = JsonUtil.parseJson(body);
+            Map<String, Object> fields = JsonObjects.parse(body);
             return !fields.isEmpty() && !fields.containsKey(ClientIdentity.ACL);
-        } catch (JoseException malformed) {
+        } catch (ParseException malformed) {
             return false; // ClientAclParser denies everything and reports the syntax error
         }
     }

@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import org.jose4j.json.JsonUtil;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,7 +63,7 @@ public final class JsonService implements AutoCloseable {
             answer.accept(failed.apply(ReasonCode.SERVER_UNAVAILABLE, breaker.reason()));
             return;
         }
-        endpoint.post(headers, JsonUtil.toJson(request))
+        endpoint.post(headers, JsonObjects.encode(request))
                 .handle((response, failure) ->
                         failure == null ? read(response, reader, failed) : failed(failure, failed))
                 .thenAccept(answer)
@@ -86,7 +85,7 @@ public final class JsonService implements AutoCloseable {
             return result;
         } catch (IOException invalid) {
             return failed(invalid, failed);
-        } catch (RuntimeException | StackOverflowError unparsable) { // the JSON library recurses into nested values
+        } catch (RuntimeException unparsable) {
             return failed(new IOException("its response cannot be processed: " + unparsable.getClass()), failed);
         }
     }

@@ -6,7 +6,11 @@ import java.util.Arrays;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** PBKDF2 (RFC 8018). The JDK's version takes characters, but an MQTT password may be any bytes. */
+/**
+ * PBKDF2 (RFC 8018) on the JDK's HMAC, which uses the CPU's SHA instructions. The JDK's own PBKDF2 takes characters, but
+ * an MQTT password may be any bytes. Bouncy Castle's would slow down authentication: it was measured at 2.5 times the CPU
+ * time for SHA-256, 2 times for SHA-1 and 1.2 times for SHA-512 (JDK 17, AMD EPYC).
+ */
 public final class Pbkdf2 {
     /** Hashes with more iterations are rejected, since verifying one would tie up a thread for seconds. */
     public static final int ITERATIONS_MAX = 1_000_000;

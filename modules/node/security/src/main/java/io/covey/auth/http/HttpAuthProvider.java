@@ -1,5 +1,6 @@
 package io.covey.auth.http;
 
+import io.covey.access.JsonObjects;
 import io.covey.access.JsonService;
 import io.covey.auth.provider.AuthProvider;
 import io.covey.auth.provider.AuthRequest;
@@ -10,13 +11,12 @@ import io.covey.connection.spi.AuthenticationStep;
 import io.covey.protocol.ReasonCode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.text.ParseException;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.jose4j.json.JsonUtil;
-import org.jose4j.lang.JoseException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -122,8 +122,8 @@ public final class HttpAuthProvider implements AuthProvider {
                     "the authentication service (auth.http.url) denied the client with status " + status);
         }
         try {
-            return verdict(client, JsonUtil.parseJson(body));
-        } catch (JoseException malformed) {
+            return verdict(client, JsonObjects.parse(body));
+        } catch (ParseException malformed) {
             throw new IOException("the response is not a JSON object", malformed);
         }
     }

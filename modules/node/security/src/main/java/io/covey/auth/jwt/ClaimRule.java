@@ -5,8 +5,8 @@ import io.covey.config.ConfigurationException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import org.jose4j.jwt.JwtClaims;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,12 +36,12 @@ public record ClaimRule(String claim, String key, List<String> wanted) {
 
     /** Returns why a token violates this rule, or null. For a claim with several values, one match suffices. */
     @Nullable
-    String violation(JwtClaims claims, AuthRequest client) {
+    String violation(Map<String, Object> claims, AuthRequest client) {
         List<String> accepted = wanted.stream()
                 .map(each -> value(each, client))
                 .filter(Objects::nonNull)
                 .toList();
-        Object given = claims.getClaimValue(claim);
+        Object given = claims.get(claim);
         Collection<?> values =
                 given instanceof Collection<?> several ? several : given == null ? List.of() : List.of(given);
         for (Object each : values) {

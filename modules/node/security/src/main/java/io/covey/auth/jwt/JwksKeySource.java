@@ -1,17 +1,16 @@
 package io.covey.auth.jwt;
 
+import com.nimbusds.jose.JOSEException;
 import io.covey.auth.provider.AuthThreadPool;
 import io.covey.outbound.HttpEndpoint;
 import io.covey.outbound.HttpSettings;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.jose4j.lang.JoseException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +36,7 @@ public final class JwksKeySource implements JwtKeySource {
     /** Building a large set of keys would stall the event loop that other endpoints share. */
     private final ExecutorService parser = Executors.newSingleThreadExecutor(AuthThreadPool.named("covey-jwks"));
 
-    private volatile JwtKeys keys = new JwtKeys(List.of());
+    private volatile JwtKeys keys = JwtKeys.NONE;
     private volatile String published = "";
 
     /** Why the latest request failed, or the empty string. */
@@ -115,7 +114,7 @@ public final class JwksKeySource implements JwtKeySource {
         if (published.isEmpty() || !response.body().equals(published)) {
             try {
                 activate(JwtKeys.ofPublishedSet(response.body(), name), response.body());
-            } catch (JoseException invalid) {
+            } catch (JOSEException invalid) {
                 return String.valueOf(invalid.getMessage());
             }
             LOG.info("loaded the JWKS; server={} {}", endpoint.origin(), keys);

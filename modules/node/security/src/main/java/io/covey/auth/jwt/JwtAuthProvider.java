@@ -13,11 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.jose4j.jwt.JwtClaims;
-import org.jose4j.jwt.MalformedClaimException;
-import org.jose4j.jwt.NumericDate;
-import org.jose4j.jwt.consumer.ErrorCodes;
-import org.jose4j.jwt.consumer.InvalidJwtException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,15 +111,17 @@ public final class JwtAuthProvider implements AuthProvider {
     private AuthResult verdict(String token, JwtKeys keys, AuthRequest client) {
         try {
             return accepted(keys.verify(token), client);
-        } catch (InvalidJwtException invalid) {
-            return JwtKeys.isOfOtherKey(invalid) ? OTHER_KEY : AuthResult.refused(why(invalid));
-        } catch (MalformedClaimException invalid) {
-            return AuthResult.refused(why(invalid));
+        } catch (InvalidTokenException invalid) {
+            return switch (invalid.reason) {
+                case OTHER_KEY -> OTHER_KEY;
+                case EXPIRED -> AuthResult.refused("the token has expired; the client needs a new one");
+                default -> AuthResult.refused(String.valueOf(invalid.getMessage()));
+            };
         }
     }
 
-    private AuthResult accepted(JwtClaims claims, AuthRequest client) throws MalformedClaimException {
-        if (settings.requiresExpiry && claims.getExpirationTime() == null) {
+    private AuthResult accepted(Map<String, Object> claims, AuthRequest client) {
+        if (settings.requiresExpiry && claims.get("exp") == null) {
             return AuthResult.refused("the token has no claim exp, so it would never expire; issue a token with exp,"
                     + " or set auth.jwt.require-expiry to false");
         }
@@ -134,43 +131,29 @@ public final class JwtAuthProvider implements AuthProvider {
                 return AuthResult.refused(violation);
             }
         }
-        Map<String, String> attributes = JsonAttributes.ofFields(claims.getClaimsMap());
+        Map<String, String> attributes = JsonAttributes.ofFields(claims);
         String user = attributes.get(settings.userClaim);
         if (JsonAttributes.UNUSABLE.equals(user)) {
             return AuthResult.refused("the token's claim " + settings.userClaim
                     + " is not a user name; set auth.jwt.user-claim to a claim that is");
         }
-        String tenant = settings.tenantClaim.isEmpty()
-                ? null
-                : JsonAttributes.tenantIn(claims.getClaimsMap(), settings.tenantClaim);
+        String tenant = settings.tenantClaim.isEmpty() ? null : JsonAttributes.tenantIn(claims, settings.tenantClaim);
         if (tenant != null) {
             attributes.put(settings.tenantClaim, tenant);
         }
-        attributes.putAll(JsonAttributes.ofEmqxFields(
-                claims.getClaimsMap(settings.allowsSuperuser ? Set.of() : Set.of("is_superuser"))));
-        return new AuthResult.Accepted(user, attributes, validMillis(claims.getExpirationTime()));
-    }
-
-    private static long validMillis(@Nullable NumericDate end) {
-        return end == null
-                ? AuthenticationStep.NO_EXPIRY
-                : Math.max(
-                        0,
-                        end.getValueInMillis()
-                                + JwtKeys.CLOCK_SKEW_SECONDS * MILLIS_PER_SECOND
-                                - System.currentTimeMillis());
-    }
-
-    private static String why(Exception invalid) {
-        if (invalid instanceof InvalidJwtException token) {
-            if (token.hasExpired()) {
-                return "the token has expired; the client needs a new one";
-            }
-            if (token.hasErrorCode(ErrorCodes.NOT_YET_VALID)) {
-                return "the token is not valid yet; check the clocks of this node and of the token issuer";
-            }
+        if (!settings.allowsSuperuser) {
+            claims.remove("is_superuser");
         }
-        return "the token is malformed: " + invalid.getMessage();
+        attributes.putAll(JsonAttributes.ofEmqxFields(claims));
+        return new AuthResult.Accepted(user, attributes, validMillis(claims));
+    }
+
+    private static long validMillis(Map<String, Object> claims) {
+        return claims.get("exp") instanceof Number end
+                ? Math.max(
+                        0,
+                        (end.longValue() + JwtKeys.CLOCK_SKEW_SECONDS) * MILLIS_PER_SECOND - System.currentTimeMillis())
+                : AuthenticationStep.NO_EXPIRY;
     }
 
     @Override

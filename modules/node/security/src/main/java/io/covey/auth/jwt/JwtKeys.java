@@ -1,16 +1,49 @@
 package io.covey.auth.jwt;
 
+import com.nimbusds.jose.Algorithm;
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.JWSVerifier;
+import com.nimbusds.jose.crypto.ECDSAVerifier;
+import com.nimbusds.jose.crypto.MACVerifier;
+import com.nimbusds.jose.crypto.RSASSAVerifier;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jose.jwk.KeyOperation;
+import com.nimbusds.jose.jwk.KeyUse;
+import com.nimbusds.jose.jwk.OctetKeyPair;
+import com.nimbusds.jose.jwk.OctetSequenceKey;
+import com.nimbusds.jose.jwk.RSAKey;
+import com.nimbusds.jose.proc.SecurityContext;
+import com.nimbusds.jose.util.Base64URL;
+import com.nimbusds.jose.util.JSONObjectUtils;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.proc.BadJWTException;
+import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
+import com.nimbusds.jwt.proc.ExpiredJWTException;
+import io.covey.access.JsonObjects;
+import io.covey.auth.jwt.InvalidTokenException.Reason;
 import io.covey.config.TextFile;
 import io.covey.config.UnusableFileException;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.Key;
+import java.security.PublicKey;
+import java.security.interfaces.ECPublicKey;
+import java.security.interfaces.EdECPublicKey;
+import java.security.interfaces.RSAPublicKey;
+import java.text.ParseException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.bouncycastle.asn1.ASN1Primitive;
 import org.bouncycastle.asn1.ASN1Sequence;
@@ -20,20 +53,6 @@ import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
-import org.jose4j.jwa.AlgorithmConstraints;
-import org.jose4j.jwk.JsonWebKey;
-import org.jose4j.jwk.JsonWebKeySet;
-import org.jose4j.jwk.OctetSequenceJsonWebKey;
-import org.jose4j.jwk.PublicJsonWebKey;
-import org.jose4j.jws.AlgorithmIdentifiers;
-import org.jose4j.jws.JsonWebSignature;
-import org.jose4j.jwt.JwtClaims;
-import org.jose4j.jwt.consumer.ErrorCodes;
-import org.jose4j.jwt.consumer.InvalidJwtException;
-import org.jose4j.jwt.consumer.JwtConsumerBuilder;
-import org.jose4j.keys.HmacKey;
-import org.jose4j.lang.JoseException;
-import org.jose4j.lang.UnresolvableKeyException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,28 +77,29 @@ public final class JwtKeys {
     /** The allowed clock skew between this node and the issuer. */
     public static final int CLOCK_SKEW_SECONDS = 30;
 
+    /** Later times would overflow as milliseconds, which Nimbus does not check. */
+    private static final double SECONDS_MAX = 9e15;
+
     /** Matches a signed token. The header is a JSON object, which starts with eyJ in Base64. */
     private static final Pattern FORM = Pattern.compile("eyJ[A-Za-z0-9_-]*\\.[A-Za-z0-9_-]+\\.[A-Za-z0-9_-]+");
 
-    private static final AlgorithmConstraints SIGNATURES = new AlgorithmConstraints(
-            AlgorithmConstraints.ConstraintType.PERMIT,
-            AlgorithmIdentifiers.HMAC_SHA256,
-            AlgorithmIdentifiers.HMAC_SHA384,
-            AlgorithmIdentifiers.HMAC_SHA512,
-            AlgorithmIdentifiers.RSA_USING_SHA256,
-            AlgorithmIdentifiers.RSA_USING_SHA384,
-            AlgorithmIdentifiers.RSA_USING_SHA512,
-            AlgorithmIdentifiers.RSA_PSS_USING_SHA256,
-            AlgorithmIdentifiers.RSA_PSS_USING_SHA384,
-            AlgorithmIdentifiers.RSA_PSS_USING_SHA512,
-            AlgorithmIdentifiers.ECDSA_USING_P256_CURVE_AND_SHA256,
-            AlgorithmIdentifiers.ECDSA_USING_P384_CURVE_AND_SHA384,
-            AlgorithmIdentifiers.ECDSA_USING_P521_CURVE_AND_SHA512,
-            AlgorithmIdentifiers.EDDSA);
+    /** HMAC pads a shorter secret with zeros to at least this length [RFC 2104, 2]. */
+    private static final int HMAC_BLOCK_BYTES = 64;
 
-    private final List<JsonWebKey> keys;
+    private static final DefaultJWTClaimsVerifier<SecurityContext> PERIOD = new DefaultJWTClaimsVerifier<>(null, null);
 
-    JwtKeys(List<JsonWebKey> keys) {
+    static {
+        PERIOD.setMaxClockSkew(CLOCK_SKEW_SECONDS);
+    }
+
+    private final List<VerificationKey> keys;
+
+    /** A key, and the verifier for its type. The type limits the algorithms, so a public key is never an HMAC secret. */
+    private record VerificationKey(JWK jwk, JWSVerifier verifier) {}
+
+    static final JwtKeys NONE = new JwtKeys(List.of());
+
+    private JwtKeys(List<VerificationKey> keys) {
         this.keys = List.copyOf(keys);
     }
 
@@ -103,8 +123,12 @@ public final class JwtKeys {
                 return ofPem(text);
             }
             SubjectPublicKeyInfo bare = barePublicKey(text);
-            return bare == null ? ofSecret(text) : new JwtKeys(List.of(jwk(bare)));
-        } catch (IOException | JoseException error) {
+            return bare == null ? ofSecret(text) : new JwtKeys(List.of(key(jwk(bare))));
+        } catch (IOException
+                | JOSEException
+                | ParseException
+                | IllegalArgumentException
+                | IllegalStateException error) {
             throw unusable(file, error);
         }
     }
@@ -115,31 +139,59 @@ public final class JwtKeys {
                 + "; expected public keys or certificates as PEM, a JSON Web Key Set, or a secret as text");
     }
 
-    /** Parses a JSON Web Key Set or a single JSON Web Key. */
-    static JwtKeys ofSet(String json) throws JoseException {
-        boolean isSet = json.contains("\"" + JsonWebKeySet.JWK_SET_MEMBER_NAME + "\"");
-        List<JsonWebKey> keys =
-                isSet ? new JsonWebKeySet(json).getJsonWebKeys() : List.of(JsonWebKey.Factory.newJwk(json));
+    /** Parses a JSON Web Key Set or a single JSON Web Key. Unusable keys of a set are ignored [RFC 7517, 5]. */
+    private static JwtKeys ofSet(String json) throws JOSEException, ParseException {
+        Map<String, Object> set = JsonObjects.parse(json);
+        Map<String, Object>[] members = JSONObjectUtils.getJSONObjectArray(set, "keys");
+        List<VerificationKey> keys = new ArrayList<>();
+        String problem = "";
+        for (Map<String, Object> member : members == null ? List.of(set) : Arrays.asList(members)) {
+            try {
+                keys.add(key(JWK.parse(member)));
+            } catch (ParseException | JOSEException | RuntimeException unusable) {
+                problem = String.valueOf(unusable.getMessage());
+            }
+        }
         if (keys.isEmpty()) {
-            throw new JoseException("it contains no supported key");
+            throw new JOSEException("it contains no supported key" + (problem.isEmpty() ? "" : " (" + problem + ")"));
+        }
+        if (!problem.isEmpty()) {
+            LOG.warn("ignoring unusable keys of a JSON Web Key Set; usable={} reason={}", keys.size(), problem);
         }
         return new JwtKeys(keys);
+    }
+
+    private static VerificationKey key(JWK jwk) throws JOSEException {
+        if (jwk instanceof OctetSequenceKey symmetric) {
+            byte[] secret = symmetric.toByteArray();
+            if (secret.length < SECRET_BYTES_MIN) {
+                throw new JOSEException("a secret of " + secret.length + " bytes is too short; expected "
+                        + SECRET_BYTES_MIN + " or more");
+            }
+            // Nimbus rejects the short secrets that other brokers allow. The padded secret gives the same signatures.
+            return new VerificationKey(
+                    jwk, new MACVerifier(Arrays.copyOf(secret, Math.max(secret.length, HMAC_BLOCK_BYTES))));
+        }
+        if (jwk instanceof OctetKeyPair pair) {
+            return new VerificationKey(jwk, new EdDsaVerifier(pair));
+        }
+        return new VerificationKey(
+                jwk, jwk instanceof ECKey curve ? new ECDSAVerifier(curve) : new RSASSAVerifier(jwk.toRSAKey()));
     }
 
     /**
      * Returns the public keys of a set from a URL. Any reader of that URL could sign tokens with a symmetric or private
      * key in it, so those are left out. Errors do not quote the response.
      */
-    static JwtKeys ofPublishedSet(String json, String source) throws JoseException {
-        List<JsonWebKey> all;
+    static JwtKeys ofPublishedSet(String json, String source) throws JOSEException {
+        List<VerificationKey> all;
         try {
             all = ofSet(json).keys;
-        } catch (JoseException | RuntimeException | StackOverflowError invalid) { // jose4j casts and recurses unchecked
-            throw new JoseException("the response is not a JSON Web Key Set with a supported key", invalid);
+        } catch (JOSEException | ParseException invalid) {
+            throw new JOSEException("the response is not a JSON Web Key Set with a supported key", invalid);
         }
-        List<JsonWebKey> usable = all.stream()
-                .filter(key -> key instanceof PublicJsonWebKey pair && pair.getPrivateKey() == null)
-                .toList();
+        List<VerificationKey> usable =
+                all.stream().filter(key -> !key.jwk.isPrivate()).toList();
         if (usable.size() < all.size()) {
             LOG.warn(
                     "ignoring symmetric and private keys from {}; ignored={}; put HMAC"
@@ -150,26 +202,37 @@ public final class JwtKeys {
         return new JwtKeys(usable);
     }
 
-    private static JwtKeys ofPem(String text) throws IOException, JoseException {
-        List<JsonWebKey> keys = new ArrayList<>();
+    private static JwtKeys ofPem(String text) throws IOException, JOSEException {
+        List<VerificationKey> keys = new ArrayList<>();
         try (PEMParser parser = new PEMParser(new StringReader(text))) {
             for (Object next = parser.readObject(); next != null; next = parser.readObject()) {
                 SubjectPublicKeyInfo info = publicKey(next);
                 if (info != null) {
-                    keys.add(jwk(info));
+                    keys.add(key(jwk(info)));
                 }
             }
         }
         if (keys.isEmpty()) {
-            throw new JoseException("it contains no public key");
+            throw new JOSEException("it contains no public key");
         }
         return new JwtKeys(keys);
     }
 
-    private static JsonWebKey jwk(SubjectPublicKeyInfo info) throws IOException, JoseException {
-        return JsonWebKey.Factory.newJwk(new JcaPEMKeyConverter()
+    private static JWK jwk(SubjectPublicKeyInfo info) throws IOException, JOSEException {
+        PublicKey key = new JcaPEMKeyConverter()
                 .setAlgorithmMapping(X9ObjectIdentifiers.id_ecPublicKey, "EC")
-                .getPublicKey(info));
+                .getPublicKey(info);
+        if (key instanceof RSAPublicKey rsa) {
+            return new RSAKey.Builder(rsa).build();
+        }
+        if (key instanceof ECPublicKey ec && Curve.forECParameterSpec(ec.getParams()) != null) {
+            return new ECKey.Builder(Curve.forECParameterSpec(ec.getParams()), ec).build();
+        }
+        if (key instanceof EdECPublicKey edwards) {
+            Base64URL point = Base64URL.encode(info.getPublicKeyData().getBytes());
+            return new OctetKeyPair.Builder(Curve.parse(edwards.getParams().getName()), point).build();
+        }
+        throw new JOSEException("its " + key.getAlgorithm() + " key cannot verify tokens");
     }
 
     /** Reads a public key or certificate in Base64 or hex without PEM lines, as Keycloak shows it; else null. */
@@ -200,17 +263,15 @@ public final class JwtKeys {
         return part instanceof PEMKeyPair pair ? pair.getPublicKeyInfo() : null;
     }
 
-    private static JwtKeys ofSecret(String text) throws JoseException {
+    private static JwtKeys ofSecret(String text) throws JOSEException {
         if (PUBLIC_TEXT.matcher(text).find()) {
-            throw new JoseException(
+            throw new JOSEException(
                     "it looks like a public key or a URL, and as an HMAC secret it would let anyone sign tokens");
         }
-        byte[] secret = text.getBytes(StandardCharsets.UTF_8);
-        if (secret.length < SECRET_BYTES_MIN) {
-            throw new JoseException(
-                    "a secret of " + secret.length + " bytes is too short; expected " + SECRET_BYTES_MIN + " or more");
+        if (text.isEmpty()) {
+            throw new JOSEException("it is empty");
         }
-        return new JwtKeys(List.of(JsonWebKey.Factory.newJwk(new HmacKey(secret))));
+        return new JwtKeys(List.of(key(new OctetSequenceKey.Builder(text.getBytes(StandardCharsets.UTF_8)).build())));
     }
 
     /** Returns whether a text has the form of a signed token. */
@@ -219,59 +280,73 @@ public final class JwtKeys {
     }
 
     /** Checks a token's signature and validity period, and returns its claims. The caller must check the audience. */
-    public JwtClaims verify(String token) throws InvalidJwtException {
-        return new JwtConsumerBuilder()
-                .setVerificationKeyResolver((signature, nesting) -> keyOf(signature))
-                .setJwsAlgorithmConstraints(SIGNATURES)
-                .setRelaxVerificationKeyValidation() // secrets migrated from other brokers may be shorter than 256 bits
-                .setSkipDefaultAudienceValidation()
-                .setAllowedClockSkewInSeconds(CLOCK_SKEW_SECONDS)
-                .build()
-                .processToClaims(token);
+    public Map<String, Object> verify(String token) throws InvalidTokenException {
+        try {
+            JWSObject signed = parseToken(token);
+            if (keys.stream().noneMatch(key -> mayVerify(key, signed.getHeader()) && isOf(signed, key))) {
+                throw new InvalidTokenException(Reason.OTHER_KEY, "the token is not signed with a known key");
+            }
+            Map<String, Object> claims = JsonObjects.parse(signed.getPayload().toString());
+            checkPeriod(claims);
+            return claims;
+        } catch (ParseException invalid) {
+            throw new InvalidTokenException(Reason.MALFORMED, "the token is malformed: " + invalid.getMessage());
+        }
     }
 
-    /** Returns whether {@link #verify} has failed because none of the keys has signed the token. */
-    public static boolean isOfOtherKey(InvalidJwtException invalid) {
-        // Without a cause, MISCELLANEOUS is about the claims of a correctly signed token, such as exp before nbf.
-        return invalid.hasErrorCode(ErrorCodes.SIGNATURE_INVALID)
-                || (invalid.hasErrorCode(ErrorCodes.MISCELLANEOUS) && invalid.getCause() != null);
+    private static JWSObject parseToken(String token) throws ParseException {
+        try {
+            return JWSObject.parse(token);
+        } catch (ParseException | RuntimeException invalid) { // Nimbus's checks of a header are partly unchecked
+            throw new ParseException("it has no valid header and signature", 0);
+        }
     }
 
-    /** Finds the key for a signature by its key id or, without one, by trying each candidate. */
-    Key keyOf(JsonWebSignature signature) throws UnresolvableKeyException {
-        String id = signature.getKeyIdHeaderValue();
-        List<JsonWebKey> candidates = keys.stream()
-                .filter(key ->
-                        id == null || key.getKeyId() == null || key.getKeyId().equals(id))
-                .filter(key -> mayVerify(key, signature.getAlgorithmHeaderValue()))
-                .toList();
-        for (JsonWebKey candidate : candidates) {
-            if (candidates.size() == 1 || isOf(signature, candidate.getKey())) {
-                return candidate.getKey();
+    private static void checkPeriod(Map<String, Object> claims) throws InvalidTokenException, ParseException {
+        double expiry = claims.get("exp") instanceof Number end ? end.doubleValue() : SECONDS_MAX;
+        for (String name : List.of("exp", "nbf", "iat")) {
+            if (claims.get(name) instanceof Number seconds
+                    && (Math.abs(seconds.doubleValue()) > SECONDS_MAX || seconds.doubleValue() > expiry)) {
+                throw new ParseException("its claim " + name + " is after exp, or is not a time in seconds", 0);
             }
         }
-        throw new UnresolvableKeyException("no matching key");
+        try {
+            PERIOD.verify(JWTClaimsSet.parse(claims), null);
+        } catch (ExpiredJWTException expired) {
+            throw new InvalidTokenException(Reason.EXPIRED, "the token has expired");
+        } catch (BadJWTException early) {
+            throw new InvalidTokenException(
+                    Reason.NOT_YET_VALID,
+                    "the token is not valid yet; check the clocks of this node and of the token issuer");
+        }
     }
 
-    /** Applies the restrictions that a key declares [RFC 7517, 4.2 to 4.4], and the minimum length of secrets. */
-    private static boolean mayVerify(JsonWebKey key, @Nullable String algorithm) {
-        List<String> operations = key.getKeyOps();
-        String declared = key.getAlgorithm();
-        return (key.getUse() == null || key.getUse().equals("sig"))
-                && (operations == null || operations.contains("verify") || operations.contains("sign"))
+    /** Applies the id and the restrictions that a key declares [RFC 7517, 4.2 to 4.5]. Covey supports no extension. */
+    private static boolean mayVerify(VerificationKey key, JWSHeader header) {
+        JWK jwk = key.jwk;
+        JWSAlgorithm algorithm = header.getAlgorithm();
+        Set<KeyOperation> operations = jwk.getKeyOperations();
+        Algorithm declared = jwk.getAlgorithm();
+        return key.verifier.supportedJWSAlgorithms().contains(algorithm)
+                && header.getCriticalParams() == null
+                && (header.getKeyID() == null
+                        || jwk.getKeyID() == null
+                        || jwk.getKeyID().equals(header.getKeyID()))
+                && (jwk.getKeyUse() == null || jwk.getKeyUse().equals(KeyUse.SIGNATURE))
+                && (operations == null
+                        || operations.contains(KeyOperation.VERIFY)
+                        || operations.contains(KeyOperation.SIGN))
                 && (declared == null
                         || declared.equals(algorithm)
-                        || "EdDSA".equals(algorithm) && declared.startsWith("Ed"))
-                && !(key instanceof OctetSequenceJsonWebKey secret
-                        && secret.getOctetSequence().length < SECRET_BYTES_MIN);
+                        || (algorithm.equals(JWSAlgorithm.EdDSA)
+                                && declared.getName().startsWith("Ed")));
     }
 
-    private static boolean isOf(JsonWebSignature signature, Key key) {
+    private static boolean isOf(JWSObject signed, VerificationKey key) {
         try {
-            signature.setKey(key);
-            return signature.verifySignature();
-        } catch (JoseException keyOfAnotherAlgorithm) {
-            return false;
+            return signed.verify(key.verifier);
+        } catch (JOSEException unsuitable) {
+            return false; // such as an RSA key that is too short for PS512
         }
     }
 

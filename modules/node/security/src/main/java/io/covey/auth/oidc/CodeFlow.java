@@ -29,6 +29,7 @@ import com.nimbusds.openid.connect.sdk.OIDCTokenResponseParser;
 import com.nimbusds.openid.connect.sdk.Prompt;
 import com.nimbusds.openid.connect.sdk.op.OIDCProviderMetadata;
 import com.nimbusds.openid.connect.sdk.token.OIDCTokens;
+import io.covey.access.JsonObjects;
 import io.covey.auth.jwt.JwtKeys;
 import io.covey.auth.oidc.OidcException.Kind;
 import io.covey.config.OidcKeys;
@@ -39,8 +40,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import org.jose4j.json.JsonUtil;
-import org.jose4j.lang.JoseException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -164,15 +163,19 @@ public final class CodeFlow {
             }
             URI url = new LogoutRequest(endpoint, null, null, client(), null, null, null).toURI();
             return idToken(token, refreshToken)
-                    .<@Nullable URI>thenApply(hint -> JwtKeys.isToken(hint) && hint.length() <= HINT_CHARS_MAX
+                    .<@Nullable URI>thenApply(hint -> isOfProvider(hint) && hint.length() <= HINT_CHARS_MAX
                             ? URI.create(url + "&id_token_hint=" + hint)
                             : url);
         });
     }
 
+    private static boolean isOfProvider(String token) {
+        return JwtKeys.isToken(token) && !SignedSessions.isOne(token);
+    }
+
     /** An expired refresh token gives no hint, and the provider then asks the person to confirm. */
     private CompletableFuture<String> idToken(String token, String refreshToken) {
-        return JwtKeys.isToken(token) || refreshToken.isBlank()
+        return isOfProvider(token) || refreshToken.isBlank()
                 ? CompletableFuture.completedFuture(token)
                 : request(new RefreshTokenGrant(new RefreshToken(refreshToken)))
                         .handle((tokens, failed) ->
@@ -253,8 +256,8 @@ public final class CodeFlow {
     private static Map<String, Object> userInfo(HttpEndpoint.@Nullable Response received, @Nullable Throwable failed) {
         HttpEndpoint.Response response = requireAvailable(received, failed);
         try {
-            return response.status() == OK ? JsonUtil.parseJson(response.body()) : Map.of();
-        } catch (JoseException invalid) {
+            return response.status() == OK ? JsonObjects.parse(response.body()) : Map.of();
+        } catch (java.text.ParseException invalid) {
             throw new OidcException(
                     Kind.UNAVAILABLE, "the userinfo endpoint of the identity provider has sent no JSON object");
         }

@@ -2,6 +2,7 @@ package io.covey.auth.oidc;
 
 import com.nimbusds.openid.connect.sdk.op.OIDCProviderMetadata;
 import io.covey.auth.grant.ManagementRole;
+import io.covey.auth.jwt.InvalidTokenException;
 import io.covey.auth.jwt.JwksKeySource;
 import io.covey.auth.jwt.JwtKeys;
 import io.covey.auth.oidc.OidcException.Kind;
@@ -25,8 +26,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.jose4j.jwt.consumer.ErrorCodes;
-import org.jose4j.jwt.consumer.InvalidJwtException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -183,22 +182,19 @@ public final class OidcProvider implements AutoCloseable {
 
     private @Nullable Signed checkSignature(String token, JwtKeys tried) {
         try {
-            Signed signed = new Signed(tried.verify(token).getClaimsMap(), tried);
+            Signed signed = new Signed(tried.verify(token), tried);
             if (cache.size() >= CACHED_MAX) {
                 cache.clear();
             }
             cache.put(token, signed);
             return signed;
-        } catch (InvalidJwtException invalid) {
-            if (JwtKeys.isOfOtherKey(invalid)) {
+        } catch (InvalidTokenException invalid) {
+            if (invalid.reason == InvalidTokenException.Reason.OTHER_KEY) {
                 return null;
             }
-            if (invalid.hasErrorCode(ErrorCodes.NOT_YET_VALID)) {
-                throw new OidcException(
-                        Kind.INVALID, "the token is not valid yet; check the clocks of this node and the provider");
-            }
+            boolean isMalformed = invalid.reason == InvalidTokenException.Reason.MALFORMED;
             throw new OidcException(
-                    Kind.INVALID, invalid.hasExpired() ? "the token has expired" : "the token is malformed");
+                    Kind.INVALID, isMalformed ? "the token is malformed" : String.valueOf(invalid.getMessage()));
         }
     }
 

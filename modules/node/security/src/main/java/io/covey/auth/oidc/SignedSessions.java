@@ -1,20 +1,32 @@
 package io.covey.auth.oidc;
 
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JOSEObjectType;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.crypto.MACSigner;
+import com.nimbusds.jose.crypto.MACVerifier;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.SignedJWT;
 import io.covey.auth.grant.ManagementRole;
+import io.covey.auth.hash.SecretMac;
+import io.covey.auth.oidc.OidcException.Kind;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
-import java.util.Base64;
+import java.text.ParseException;
+import java.time.Instant;
+import java.util.Date;
 import java.util.function.Supplier;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Signs and verifies sessions that hold only a name, a role and an expiry. One takes the place of a provider's token that
+ * Signs and verifies sessions: JWTs that hold only a name, a role and an expiry. One takes the place of a provider's token that
  * is too large for a proxy's buffers, or that lacks the role. Thread-safe.
  */
 final class SignedSessions {
-    private static final String PREFIX = "covey.";
+    private static final JWSHeader HEADER = new JWSHeader.Builder(JWSAlgorithm.HS256)
+            .type(new JOSEObjectType("covey-session+jwt"))
+            .build();
+    private static final String PREFIX = HEADER.toBase64URL() + ".";
+    private static final String ROLE = "role";
 
     private final OidcSettings settings;
     private final Supplier<String> clusterKey;
@@ -34,50 +46,49 @@ final class SignedSessions {
     }
 
     String sign(OidcUser user) {
-        String content = PREFIX + user.role().name() + "." + user.expiresAtMillis() + "."
-                + encode(user.name().getBytes(StandardCharsets.UTF_8));
-        return content + "." + mac(content);
+        SignedJWT token = new SignedJWT(
+                HEADER,
+                new JWTClaimsSet.Builder()
+                        .subject(user.name())
+                        .claim(ROLE, user.role().name())
+                        .expirationTime(Date.from(Instant.ofEpochMilli(user.expiresAtMillis())))
+                        .build());
+        try {
+            token.sign(new MACSigner(key()));
+        } catch (JOSEException impossible) {
+            throw new IllegalStateException("every JVM supports HS256", impossible);
+        }
+        return token.serialize();
     }
 
     /** @throws OidcException if the session is forged or has expired */
     OidcUser verify(String token) {
-        String content = token.substring(0, token.lastIndexOf('.'));
-        if (!MessageDigest.isEqual(
-                token.getBytes(StandardCharsets.UTF_8),
-                (content + "." + mac(content)).getBytes(StandardCharsets.UTF_8))) {
-            throw new OidcException(
-                    OidcException.Kind.INVALID, "the session is not signed with this cluster's key and settings");
+        try {
+            SignedJWT session = SignedJWT.parse(token);
+            if (!session.verify(new MACVerifier(key()))) {
+                throw new OidcException(Kind.INVALID, "the session is not signed with this cluster's key and settings");
+            }
+            JWTClaimsSet claims = session.getJWTClaimsSet();
+            long expiresAtMillis = claims.getExpirationTime().toInstant().toEpochMilli();
+            if (expiresAtMillis <= System.currentTimeMillis()) {
+                throw new OidcException(Kind.INVALID, "the session has expired");
+            }
+            return new OidcUser(
+                    claims.getSubject(), ManagementRole.valueOf(claims.getStringClaim(ROLE)), expiresAtMillis);
+        } catch (ParseException | JOSEException malformed) {
+            throw new OidcException(Kind.INVALID, "the session is malformed");
         }
-        String[] parts = content.split("\\.", -1);
-        long expiresAtMillis = Long.parseLong(parts[2]);
-        if (expiresAtMillis <= System.currentTimeMillis()) {
-            throw new OidcException(OidcException.Kind.INVALID, "the session has expired");
-        }
-        return new OidcUser(
-                new String(Base64.getUrlDecoder().decode(parts[3]), StandardCharsets.UTF_8),
-                ManagementRole.valueOf(parts[1]),
-                expiresAtMillis);
     }
 
     /** Covers the client secret, so that the key in a backup file does not suffice to sign. */
-    private String mac(String content) {
+    private byte[] key() {
         String key = clusterKey.get();
         if (key.isEmpty()) {
             throw new OidcException(
-                    OidcException.Kind.UNAVAILABLE,
+                    Kind.UNAVAILABLE,
                     "this node has no key for sessions yet; retry when it is ready and an upgrade is complete");
         }
-        try {
-            Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(
-                    (key + settings.sessionContext()).getBytes(StandardCharsets.UTF_8), mac.getAlgorithm()));
-            return encode(mac.doFinal(content.getBytes(StandardCharsets.UTF_8)));
-        } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException("every JVM supports HmacSHA256", impossible);
-        }
-    }
-
-    private static String encode(byte[] bytes) {
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+        return new SecretMac(key.getBytes(StandardCharsets.UTF_8))
+                .of(settings.sessionContext().getBytes(StandardCharsets.UTF_8));
     }
 }

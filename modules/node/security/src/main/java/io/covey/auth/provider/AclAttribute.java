@@ -1,9 +1,9 @@
 package io.covey.auth.provider;
 
 import io.covey.access.ClientIdentity;
+import io.covey.access.JsonObjects;
 import java.util.List;
 import java.util.Map;
-import org.jose4j.json.JsonUtil;
 
 /** Encodes ACL rules as the value of a client's {@code acl} attribute. */
 public final class AclAttribute {
@@ -11,11 +11,11 @@ public final class AclAttribute {
     private AclAttribute() {}
 
     public static String object(List<Object> rules) {
-        return JsonUtil.toJson(Map.of(ClientIdentity.ACL, rules));
+        return JsonObjects.encode(Map.of(ClientIdentity.ACL, rules));
     }
 
     /** Encodes the rules that a plugin has returned, which are in Covey's syntax. */
     public static String ofPlugin(List<String> rules) {
-        return JsonUtil.toJson(Map.of(ClientIdentity.PLUGIN_RULES, rules));
+        return JsonObjects.encode(Map.of(ClientIdentity.PLUGIN_RULES, rules));
     }
 }

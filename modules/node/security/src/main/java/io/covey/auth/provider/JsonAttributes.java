@@ -1,12 +1,12 @@
 package io.covey.auth.provider;
 
 import io.covey.access.ClientIdentity;
+import io.covey.access.JsonObjects;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import org.jose4j.json.JsonUtil;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the claims of a token, or the response of an HTTP service, into client attributes for authorization. */
@@ -39,7 +39,7 @@ public final class JsonAttributes {
         if (TRUE.contains(String.valueOf(fields.get("is_superuser")))) {
             attributes.put(ClientIdentity.ACL, ClientIdentity.SUPERUSER_ACL);
         } else if (acl != null) {
-            attributes.put(ClientIdentity.ACL, JsonUtil.toJson(Map.of(ClientIdentity.ACL, acl)));
+            attributes.put(ClientIdentity.ACL, JsonObjects.encode(Map.of(ClientIdentity.ACL, acl)));
         }
         return attributes;
     }

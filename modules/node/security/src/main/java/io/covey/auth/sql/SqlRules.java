@@ -1,7 +1,9 @@
 package io.covey.auth.sql;
 
 import io.covey.access.ClientIdentity;
+import io.covey.access.JsonObjects;
 import io.covey.auth.provider.AclAttribute;
+import java.text.ParseException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,8 +12,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.jose4j.json.JsonUtil;
-import org.jose4j.lang.JoseException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,10 +48,10 @@ final class SqlRules {
             String topics = user.text(action + "_acl");
             if (topics != null && !topics.isBlank()) {
                 try {
-                    for (Object each : list(JsonUtil.parseJson(raw(topics)).get(ClientIdentity.ACL))) {
+                    for (Object each : list(JsonObjects.parse(raw(topics)).get(ClientIdentity.ACL))) {
                         rules.add(each instanceof Map<?, ?> fields ? ofTopic(fields, action) : String.valueOf(each));
                     }
-                } catch (JoseException malformed) {
+                } catch (ParseException malformed) {
                     return raw(topics);
                 }
             }

@@ -91,9 +91,11 @@ class TokenLogInTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"RSA, RS256", "RSA, PS512", "EC, ES256", "Ed25519, EdDSA"})
+    @CsvSource({"RSA, RS256", "RSA, PS512", "EC, ES256", "Ed25519, EdDSA", "Ed448, EdDSA"})
     void publicKeysAreRead(String kind, String algorithm) throws Exception {
-        KeyPair pair = kind.equals("RSA") ? RSA : pair(kind, kind.equals("EC") ? 256 : 255);
+        KeyPair pair = kind.equals("RSA")
+                ? RSA
+                : pair(kind, Map.of("EC", 256, "Ed25519", 255).getOrDefault(kind, 448));
         try (TestLogIn logIn = withKeys(pem(OTHER_RSA.getPublic()) + pem(pair.getPublic()))) {
             AuthenticationStep step =
                     logIn.step("c", "whoever", token(claims("anna"), algorithm, pair.getPrivate(), "k1"));
@@ -274,11 +276,9 @@ class TokenLogInTest {
             String text = i % 2 == 0
                     ? Base64.getEncoder().encodeToString(bytes)
                     : HexFormat.of().formatHex(bytes);
-            JsonWebSignature signature = new JsonWebSignature();
-            signature.setAlgorithmHeaderValue("HS256");
+            String token = token(claims("anna"), "HS256", new HmacKey(TestLogIn.bytes(text)), null);
 
-            assertThat(JwtKeys.parse(List.of(text), "keys").keyOf(signature).getEncoded())
-                    .isEqualTo(TestLogIn.bytes(text));
+            assertThat(JwtKeys.parse(List.of(text), "keys").verify(token)).containsEntry("sub", "anna");
         }
     }
 
@@ -364,6 +364,78 @@ class TokenLogInTest {
         try (TestLogIn logIn = withKeys(SECRET, "auth.jwt.user-claim=name")) {
             assertThat(logIn.step("c", "u", token(claims, "HS256", HMAC, null)).why())
                     .contains("auth.jwt.user-claim");
+        }
+    }
+
+    private static String signed(String payload, String algorithm, Key key, String critical) throws Exception {
+        JsonWebSignature signature = new JsonWebSignature();
+        signature.setPayload(payload);
+        signature.setAlgorithmHeaderValue(algorithm);
+        signature.setKey(key);
+        signature.setDoKeyValidation(false);
+        if (!critical.isEmpty()) {
+            signature.setHeader(critical, "x");
+            signature.setCriticalHeaderNames(critical);
+        }
+        return signature.getCompactSerialization();
+    }
+
+    @Test
+    void secretsOfEveryLengthVerifyEveryHmac() throws Exception {
+        for (int length : new int[] {8, 31, 63, 64, 65, 127, 128, 129}) {
+            String secret = "z".repeat(length);
+            for (String algorithm : List.of("HS256", "HS384", "HS512")) {
+                String token = signed("{\"a\":1}", algorithm, new HmacKey(TestLogIn.bytes(secret)), "");
+
+                assertThat(JwtKeys.parse(List.of(secret), "keys").verify(token)).containsEntry("a", 1);
+                assertThatThrownBy(() ->
+                                JwtKeys.parse(List.of(secret + "z"), "keys").verify(token))
+                        .hasMessageContaining("not signed");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    {"exp":1}                                  | EXPIRED
+                    {"nbf":4102444800}                         | NOT_YET_VALID
+                    {"exp":"4102444800"}                       | MALFORMED
+                    {"exp":4102444800,"iat":4102444801}        | MALFORMED
+                    {"exp":18446748176154352}                  | MALFORMED
+                    {"nbf":18446744073709552}                  | MALFORMED
+                    {"exp":1,"exp":4102444800}                 | MALFORMED
+                    {"exp":4102444800}{}                       | MALFORMED
+                    null                                       | MALFORMED
+                    """)
+    void invalidClaimsAreRejected(String claims, InvalidTokenException.Reason reason) throws Exception {
+        String token = signed(claims, "HS256", HMAC, "");
+
+        assertThatThrownBy(() -> JwtKeys.parse(List.of(SECRET), "keys").verify(token))
+                .hasFieldOrPropertyWithValue("reason", reason);
+    }
+
+    @Test
+    void anEdwardsKeyOfASetVerifiesOnlyItsOwnTokensWithoutExtensions() throws Exception {
+        KeyPair pair = pair("Ed25519", 255);
+        JsonWebKey key = JsonWebKey.Factory.newJwk(pair.getPublic());
+        JwtKeys keys = JwtKeys.ofPublishedSet("{\"keys\":[{\"kty\":\"RSA\"}," + key.toJson() + "]}", "the test");
+        byte[] encoded = pair.getPublic().getEncoded();
+
+        assertThat(keys.verify(signed("{\"a\":1}", "EdDSA", pair.getPrivate(), "")))
+                .containsEntry("a", 1);
+        for (String token : List.of(
+                signed("{}", "EdDSA", pair.getPrivate(), "unknown"),
+                signed("{}", "EdDSA", pair("Ed25519", 255).getPrivate(), ""),
+                signed("{}", "EdDSA", pair("Ed448", 448).getPrivate(), ""),
+                signed(
+                        "{}",
+                        "HS256",
+                        new HmacKey(Arrays.copyOfRange(encoded, encoded.length - 32, encoded.length)),
+                        ""))) {
+            assertThatThrownBy(() -> keys.verify(token)).hasMessageContaining("not signed");
         }
     }
 }

@@ -177,12 +177,16 @@ class ProviderShapesTest {
     @Test
     void aSignedSessionNeedsItsKeyItsSettingsAndItsTime() throws IOException {
         SignedSessions sessions = new SignedSessions(settings(issuer, "groups"), () -> "key");
-        OidcUser user = new OidcUser("Zoë.Q", ManagementRole.READ, Long.MAX_VALUE);
+        OidcUser user = new OidcUser("Zoë.Q", ManagementRole.READ, 4_102_444_800_000L);
+        String[] parts = sessions.sign(user).split("\\.", -1);
+        String[] raised = sessions.sign(new OidcUser(user.name(), ManagementRole.OPERATE, user.expiresAtMillis()))
+                .split("\\.", -1);
 
         assertThat(sessions.verify(sessions.sign(user))).isEqualTo(user);
         for (String invalid : List.of(
                 "covey.",
-                sessions.sign(user).replace("READ", "OPERATE"),
+                parts[0] + "." + raised[1] + "." + parts[2],
+                "eyJhbGciOiJub25lIn0." + raised[1] + ".",
                 sessions.sign(new OidcUser("ann", ManagementRole.READ, 1)),
                 new SignedSessions(settings(issuer, "groups"), () -> "other").sign(user),
                 new SignedSessions(settings(issuer, "roles"), () -> "key").sign(user))) {
