@@ -36,5 +36,9 @@
       <groupId>io.covey</groupId>
       <artifactId>covey-control</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
   </dependencies>
 </project>

@@ -130,7 +130,10 @@ final class YamlFile {
     }
 
     private @Nullable Node compose(List<String> lines) {
-        LoadSettings settings = LoadSettings.builder().setLabel(file.toString()).build();
+        LoadSettings settings = LoadSettings.builder()
+                .setLabel(file.toString())
+                .setSchema(YamlToJson.TYPED)
+                .build();
         String text = String.join("\n", lines);
         try {
             Bounds bounds = new Bounds(2L * BYTES_MAX);

@@ -1,16 +1,16 @@
 package io.covey.config;
 
-import java.math.BigDecimal;
-import java.util.HashSet;
-import java.util.Locale;
-import java.util.Set;
-import java.util.StringJoiner;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.util.List;
+import java.util.Optional;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
+import org.snakeyaml.engine.v2.constructor.StandardConstructor;
 import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.exceptions.ConstructorException;
+import org.snakeyaml.engine.v2.exceptions.DuplicateKeyException;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
@@ -18,12 +18,24 @@ import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
-import org.snakeyaml.engine.v2.nodes.SequenceNode;
+import org.snakeyaml.engine.v2.nodes.Tag;
+import org.snakeyaml.engine.v2.resolver.CoreScalarResolver;
+import org.snakeyaml.engine.v2.resolver.ScalarResolver;
+import org.snakeyaml.engine.v2.schema.CoreSchema;
+import org.snakeyaml.engine.v2.schema.FailsafeSchema;
+import org.snakeyaml.engine.v2.schema.Schema;
 
 /** Converts YAML to JSON text. {@link YamlFile.Bounds} limits its size. */
 public final class YamlToJson {
-    private static final Pattern NUMBER =
-            Pattern.compile("[-+]?(\\d{1,99}(\\.\\d{0,99})?|\\.\\d{1,99})([eE][-+]?\\d{1,4})?");
+    /** YAML 1.2's core schema, without merge keys. The library's resolver misses {@code ~}, {@code Null} and {@code NULL}. */
+    static final Schema TYPED = new CoreSchema() {
+        @Override
+        public ScalarResolver getScalarResolver() {
+            CoreScalarResolver resolver = new CoreScalarResolver(false);
+            resolver.addImplicitResolver(Tag.NULL, CoreScalarResolver.NULL, "~N");
+            return resolver;
+        }
+    };
 
     /** Aliases may expand a document to this multiple of its length. */
     private static final int EXPANSION_MAX = 20;
@@ -39,6 +51,7 @@ public final class YamlToJson {
      */
     public static String document(String yaml, boolean keepsSpelling) {
         LoadSettings settings = LoadSettings.builder()
+                .setSchema(keepsSpelling ? new FailsafeSchema() : TYPED)
                 .setCodePointLimit(Integer.MAX_VALUE)
                 .setMaxAliasesForCollections(Integer.MAX_VALUE)
                 .build();
@@ -52,7 +65,7 @@ public final class YamlToJson {
             }
             return new Compose(settings)
                     .composeString(yaml)
-                    .map(root -> convert(root, "the document", keepsSpelling))
+                    .map(root -> convert(root, "the document"))
                     .orElse("null");
         } catch (MarkedYamlEngineException invalid) {
             throw new ConfigurationException("invalid YAML"
@@ -73,59 +86,39 @@ public final class YamlToJson {
         return setting != null && setting.key().equals(ValidationKeys.SCHEMA.name());
     }
 
-    /** Returns the JSON of a node. Error messages start with {@code where}. */
+    /** Returns the JSON of a node that was composed with a schema of this class. Error messages start with {@code where}. */
     static String convert(Node node, String where) {
-        return convert(node, where, false);
+        try {
+            return new ObjectMapper().writeValueAsString(new JsonValues().constructSingleDocument(Optional.of(node)));
+        } catch (DuplicateKeyException duplicate) {
+            throw new ConfigurationException(where + ": " + duplicate.getProblem()
+                    + duplicate.getProblemMark().map(YamlToJson::position).orElse(""));
+        } catch (ConstructorException invalid) { // its message may quote a value
+            throw new ConfigurationException(where + " has a tag, a recursive alias or a key that is not a string"
+                    + invalid.getProblemMark().map(YamlToJson::position).orElse("")
+                    + "; quote values with special characters");
+        } catch (YamlEngineException | JsonProcessingException invalid) {
+            throw new ConfigurationException(
+                    where + " has a value that does not match its tag, or is nested too deeply");
+        }
     }
 
-    private static String convert(Node node, String where, boolean keepsSpelling) {
-        if (node.isRecursive()) {
-            throw new ConfigurationException(where + " contains itself; use $ref");
+    /** Constructs only what JSON can express: keys keep their spelling, and no value contains itself. */
+    private static final class JsonValues extends StandardConstructor {
+        JsonValues() {
+            super(LoadSettings.builder().setSchema(TYPED).build());
         }
-        if (node instanceof MappingNode mapping) {
-            StringJoiner json = new StringJoiner(", ", "{", "}");
-            Set<String> names = new HashSet<>();
-            for (NodeTuple pair : mapping.getValue()) {
-                if (!(pair.getKeyNode() instanceof ScalarNode name)) {
-                    throw new ConfigurationException(where + " has a key that is not a string");
-                }
-                if (!names.add(name.getValue())) {
-                    throw new ConfigurationException(where + " has the duplicate key '" + name.getValue() + "'"
-                            + name.getStartMark().map(YamlToJson::position).orElse(""));
-                }
-                json.add(quote(name.getValue()) + ": " + convert(pair.getValueNode(), where, keepsSpelling));
+
+        @Override
+        protected Object constructObject(Node node) {
+            List<Node> keys = node instanceof MappingNode mapping
+                    ? mapping.getValue().stream().map(NodeTuple::getKeyNode).toList()
+                    : List.of();
+            if (node.isRecursive() || !keys.stream().allMatch(ScalarNode.class::isInstance)) {
+                throw new ConstructorException("", Optional.empty(), "not JSON", node.getStartMark());
             }
-            return json.toString();
+            keys.forEach(key -> key.setTag(Tag.STR));
+            return super.constructObject(node);
         }
-        if (node instanceof SequenceNode list) {
-            return list.getValue().stream()
-                    .map(item -> convert(item, where, keepsSpelling))
-                    .collect(Collectors.joining(", ", "[", "]"));
-        }
-        ScalarNode scalar = (ScalarNode) node;
-        boolean isTyped =
-                scalar.isPlain() && (!keepsSpelling || scalar.getValue().isEmpty());
-        return isTyped ? plain(scalar.getValue()) : quote(scalar.getValue());
-    }
-
-    private static String plain(String text) {
-        return switch (text) {
-            case "", "~", "null", "Null", "NULL" -> "null";
-            case "true", "True", "TRUE", "false", "False", "FALSE" -> text.toLowerCase(Locale.ROOT);
-            default -> NUMBER.matcher(text).matches() ? new BigDecimal(text).toString() : quote(text);
-        };
-    }
-
-    private static String quote(String text) {
-        StringBuilder json = new StringBuilder("\"");
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c < ' ') {
-                json.append(String.format("\\u%04x", (int) c));
-            } else {
-                json.append(c == '"' || c == '\\' ? "\\" : "").append(c);
-            }
-        }
-        return json.append('"').toString();
     }
 }

@@ -21,6 +21,10 @@ class AddressRangeTest {
         "0.0.0.0/0, 1.2.3.4, true",
         "0.0.0.0/0, ::1, false",
         "::1, ::1, true",
+        "::/0, ffff::1, true",
+        "2001:db8::/32, ffff:ffff::1, false",
+        "::ffff:10.1.2.3, 10.1.2.3, true",
+        "010.1.2.3, 10.1.2.3, true",
         "::1, 127.0.0.1, false",
         "2001:db8::/33, 2001:db8:7fff::1, true",
         "2001:db8::/33, 2001:db8:8000::1, false"
@@ -51,6 +55,9 @@ class AddressRangeTest {
                 "1.2.3.4:1883",
                 "999.1.1.1",
                 "face",
+                ".:",
+                "[::1]",
+                "fe80::1%1",
                 "/8"
             })
     void whatIsNoRangeIsRefused(String text) {

@@ -2,6 +2,7 @@ package io.covey.broker.event;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.covey.broker.publish.SinkInput;
 import io.covey.bucket.model.event.ClientDetails;
 import io.covey.bucket.model.event.ClientEvent;
@@ -13,7 +14,6 @@ import io.covey.protocol.Sender;
 import io.covey.protocol.Utf8;
 import io.covey.protocol.topic.Namespace;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
@@ -236,17 +236,7 @@ final class EventJson {
     }
 
     private void quote(String text) {
-        out.append('"');
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c == '"' || c == '\\') {
-                out.append('\\').append(c);
-            } else if (c < ' ') {
-                out.append("\\u").append(HexFormat.of().toHexDigits(c));
-            } else {
-                out.append(c);
-            }
-        }
+        JsonStringEncoder.getInstance().quoteAsString(text, out.append('"'));
         out.append('"');
     }
 }

@@ -253,7 +253,7 @@ class ClientEventsTest {
         assertThat(events(listener, "c", "reason", "topic", "payload_size", "payload_encoding"))
                 .containsExactly(
                         "no_subscribers nowhere 7", "no_subscribers nowhere 1 base64", "no_subscribers nowhere 16385");
-        assertThat(listener.payloads().get(0)).contains("\"payload\":\"\\\"line\\\"\\u000a\"");
+        assertThat(listener.payloads().get(0)).contains("\"payload\":\"\\\"line\\\"\\n\"");
         assertThat(listener.payloads().get(1)).contains("\"payload\":\"/w==\"");
         assertThat(listener.payloads().get(2)).contains("\"payload\":null");
     }

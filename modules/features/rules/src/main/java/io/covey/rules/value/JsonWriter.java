@@ -156,6 +156,7 @@ public final class JsonWriter {
         binaries.addAll(Collections.nCopies(listings, strings++));
     }
 
+    /** Does not use Jackson's encoder, because each escape is charged to the rule's step budget. */
     private void quoted(byte[] utf8) {
         checkCapacity(utf8.length);
         budget.chargeBytes(utf8.length);

@@ -168,7 +168,7 @@ class UserSyncTest {
                         FILE.replace("password: other", "password: 'other"),
                         "invalid YAML in line",
                         FILE + "users: []",
-                        "duplicate key 'users'",
+                        "duplicate key users",
                         "users:\n",
                         "would delete all")
                 .forEach((file, error) ->

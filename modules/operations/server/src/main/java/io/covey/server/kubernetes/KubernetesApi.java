@@ -1,38 +1,47 @@
 package io.covey.server.kubernetes;
 
+import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
+import static java.net.HttpURLConnection.HTTP_OK;
+
+import io.covey.tls.CertificateException;
+import io.covey.tls.RemoteTrustManager;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
+import java.time.Duration;
 import java.util.Map;
-import javax.net.ssl.HttpsURLConnection;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /** Reads objects of the pod's namespace from the Kubernetes API, with the pod's service account. Thread-safe. */
 public final class KubernetesApi {
-    private static final int TIMEOUT_MILLIS = 3_000;
-    private static final int RESPONSE_BYTES_MAX = 16 << 20;
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    /** Bounds a whole exchange, because the timeout of a request does not cover the body. */
+    private static final long DEADLINE_SECONDS = 10;
 
     private final String scheme;
     private final Map<String, String> environment;
     private final Path account;
 
-    /** Cached, because connections are reused only with the same factory. */
-    private volatile @Nullable SSLSocketFactory tls;
+    private @Nullable HttpClient client;
+    private @Nullable RemoteTrustManager trusted;
 
     /** @param account the directory with the files {@code token}, {@code namespace} and {@code ca.crt} */
     public KubernetesApi(String scheme, Map<String, String> environment, Path account) {
@@ -53,34 +62,26 @@ public final class KubernetesApi {
      * @param kind the expected kind
      */
     public JsonObject get(String group, String resource, String kind) throws IOException {
-        HttpURLConnection request =
-                (HttpURLConnection) address(group, resource).toURL().openConnection(Proxy.NO_PROXY);
+        HttpRequest request = HttpRequest.newBuilder(address(group, resource))
+                .timeout(TIMEOUT)
+                .header("Accept", "application/json")
+                .header("Authorization", "Bearer " + read("token")) // the kubelet rotates the file
+                .build();
+        Future<HttpResponse<byte[]>> exchange = client().sendAsync(request, BodyHandlers.ofByteArray());
         try {
-            return parse(send(request, resource), kind);
-        } catch (IOException failure) {
-            tls = null; // the CA may have been rotated
-            request.disconnect();
-            throw failure;
-        }
-    }
-
-    private byte[] send(HttpURLConnection request, String resource) throws IOException {
-        if (request instanceof HttpsURLConnection secure) {
-            secure.setSSLSocketFactory(socketFactory());
-        }
-        request.setConnectTimeout(TIMEOUT_MILLIS);
-        request.setReadTimeout(TIMEOUT_MILLIS);
-        request.setInstanceFollowRedirects(false);
-        request.setRequestProperty("Accept", "application/json");
-        request.setRequestProperty("Authorization", "Bearer " + read("token")); // the kubelet rotates the file
-        int status = request.getResponseCode();
-
-        if (status != HttpURLConnection.HTTP_OK && status != HttpURLConnection.HTTP_NOT_FOUND) {
-            throw new IOException("HTTP " + status + " for " + resource);
-        }
-        try (InputStream body =
-                status == HttpURLConnection.HTTP_OK ? request.getInputStream() : request.getErrorStream()) {
-            return body == null ? new byte[0] : body.readNBytes(RESPONSE_BYTES_MAX);
+            HttpResponse<byte[]> response = exchange.get(DEADLINE_SECONDS, TimeUnit.SECONDS);
+            if (response.statusCode() != HTTP_OK && response.statusCode() != HTTP_NOT_FOUND) {
+                throw new IOException("HTTP " + response.statusCode() + " for " + resource);
+            }
+            return parse(response.body(), kind);
+        } catch (ExecutionException | TimeoutException failure) {
+            throw new IOException(
+                    Objects.requireNonNullElse(failure.getCause(), failure).toString(), failure);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", interrupted);
+        } finally {
+            exchange.cancel(true);
         }
     }
 
@@ -119,26 +120,25 @@ public final class KubernetesApi {
         return Files.readString(account.resolve(file)).strip();
     }
 
-    private SSLSocketFactory socketFactory() throws IOException {
-        SSLSocketFactory known = tls;
-        if (known != null) {
-            return known;
+    private synchronized HttpClient client() throws IOException {
+        if (trusted != null) {
+            trusted.refresh(); // the CA may have been rotated
         }
-        try (InputStream file = Files.newInputStream(account.resolve("ca.crt"))) {
-            KeyStore authorities = KeyStore.getInstance("PKCS12");
-            authorities.load(null, null);
-            for (Certificate authority : CertificateFactory.getInstance("X.509").generateCertificates(file)) {
-                authorities.setCertificateEntry("ca" + authorities.size(), authority);
+        if (client == null) {
+            Path file = account.resolve("ca.crt");
+            try {
+                trusted = scheme.equals("https") ? RemoteTrustManager.read(file) : null;
+                SSLContext tls = SSLContext.getInstance("TLS");
+                tls.init(null, trusted == null ? null : new TrustManager[] {trusted}, null);
+                client = HttpClient.newBuilder()
+                        .version(HttpClient.Version.HTTP_1_1)
+                        .proxy(HttpClient.Builder.NO_PROXY)
+                        .sslContext(tls)
+                        .build();
+            } catch (CertificateException | GeneralSecurityException invalid) {
+                throw new IOException("cannot read " + file + ": " + invalid.getMessage(), invalid);
             }
-            TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-            trust.init(authorities);
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, trust.getTrustManagers(), null);
-            known = context.getSocketFactory();
-            tls = known;
-            return known;
-        } catch (GeneralSecurityException invalid) {
-            throw new IOException("cannot read " + account.resolve("ca.crt") + ": " + invalid.getMessage(), invalid);
         }
+        return client;
     }
 }
