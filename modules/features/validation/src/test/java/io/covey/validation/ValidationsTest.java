@@ -24,7 +24,6 @@ import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -358,11 +357,9 @@ class ValidationsTest {
         assertThat(result(validations, "{'c':1}")).contains("/c");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void aSchemaFileIsReloadedUnlessItIsInvalid(String encoding, @TempDir Path directory) throws IOException {
-        Path file = Files.writeString(
-                directory.resolve("schema.json"), "\uFEFF{\r\n\u00A0\"const\": \"ü\"\r\n}", Charset.forName(encoding));
+    @Test
+    void aSchemaFileIsReloadedUnlessItIsInvalid(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("schema.json"), "\uFEFF{\r\n\u00A0\"const\": \"ü\"\r\n}");
         Validations validations = open(configuration("v.schema-file=" + file));
         assertThat(result(validations, "'ü'")).isEqualTo(VALID);
         for (String content : List.of("false", "{")) {

@@ -1,12 +1,12 @@
 package io.covey.config;
 
+import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
+import java.io.InputStreamReader;
 import java.nio.charset.Charset;
-import java.nio.charset.CharsetDecoder;
-import java.nio.charset.CoderResult;
+import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -16,15 +16,13 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import org.apache.commons.lang3.StringUtils;
 import org.jspecify.annotations.Nullable;
 
-/** Reads text files in UTF-8 or UTF-16, with or without a byte-order mark, and with any line endings. */
+/** Reads text files in UTF-8, with or without a byte-order mark, and with any line endings. */
 public final class TextFile {
     private static final char BYTE_ORDER_MARK = '\uFEFF';
     private static final char ZERO_WIDTH_SPACE = '\u200B';
-
-    /** The end-of-file marker (Ctrl-Z) that MS-DOS and some editors append. */
-    private static final char SUBSTITUTE = '\u001A';
 
     private TextFile() {}
 
@@ -46,50 +44,40 @@ public final class TextFile {
         if (bytes.length > bytesMax) {
             throw new FileSystemException(file.toString(), null, "it is larger than " + bytesMax + " bytes");
         }
-        return decode(file, bytes).lines().map(TextFile::withoutMarks).toList();
+        List<String> lines = reader(new ByteArrayInputStream(bytes), StandardCharsets.UTF_8)
+                .lines()
+                .map(TextFile::withoutMarks)
+                .toList();
+        for (int i = 0; i < lines.size(); i++) {
+            if (!isDecoded(lines.get(i))) {
+                throw new FileSystemException(
+                        file.toString(), null, "line " + (i + 1) + " is not UTF-8 text; save the file as UTF-8");
+            }
+        }
+        return lines;
     }
 
-    private static String decode(Path file, byte[] bytes) throws IOException {
-        Charset charset = charset(bytes);
-        CharsetDecoder decoder = charset.newDecoder();
-        ByteBuffer in = ByteBuffer.wrap(bytes);
-        CharBuffer out = CharBuffer.allocate(bytes.length + 1);
-        CoderResult result = decoder.decode(in, out, true);
-        String text = out.flip().toString();
-        if (result.isError()) {
-            long line = text.chars().filter(c -> c == '\n').count() + 1;
-            throw new FileSystemException(
-                    file.toString(),
-                    null,
-                    "line " + line + " is not valid " + charset + " (byte "
-                            + String.format("0x%02X", bytes[in.position()]) + "); save the file as UTF-8");
-        }
-        return text;
+    /**
+     * Decodes a stream. Check each line with {@link #isDecoded}: invalid bytes become NUL, because the decoder's
+     * exception would not identify the line.
+     */
+    public static BufferedReader reader(InputStream in, Charset charset) {
+        return new BufferedReader(new InputStreamReader(
+                in,
+                charset.newDecoder()
+                        .onMalformedInput(CodingErrorAction.REPLACE)
+                        .onUnmappableCharacter(CodingErrorAction.REPLACE)
+                        .replaceWith("\0")));
     }
 
-    /** Recognises UTF-16 by its byte-order mark, or by a zero in one of the first two bytes. */
-    public static Charset charset(byte[] bytes) {
-        int first = bytes.length < 2 ? -1 : bytes[0] & 0xFF;
-        int second = bytes.length < 2 ? -1 : bytes[1] & 0xFF;
-        if (first == 0xFF && second == 0xFE || first > 0 && second == 0) {
-            return StandardCharsets.UTF_16LE;
-        }
-        return first == 0xFE && second == 0xFF || first == 0 && second > 0
-                ? StandardCharsets.UTF_16BE
-                : StandardCharsets.UTF_8;
+    /** Returns whether a line from {@link #reader} had only valid bytes, and no NUL, which no text file contains. */
+    public static boolean isDecoded(String line) {
+        return line.indexOf('\0') < 0;
     }
 
     /** Removes byte-order marks and end-of-file markers. In concatenated files they can occur on any line. */
     public static String withoutMarks(String line) {
-        int begin = 0;
-        int end = line.length();
-        while (begin < end && line.charAt(begin) == BYTE_ORDER_MARK) {
-            begin++;
-        }
-        while (end > begin && line.charAt(end - 1) == SUBSTITUTE) {
-            end--;
-        }
-        return line.substring(begin, end);
+        return StringUtils.stripEnd(StringUtils.stripStart(line, "\uFEFF"), "\u001A");
     }
 
     /** Strips leading and trailing whitespace, including no-break and zero-width spaces. */

@@ -387,7 +387,7 @@ class ConfigurationLoaderTest {
         Path binary = Files.write(directory.resolve("binary"), new byte[] {'a', '\n', (byte) 0xC3, 0x28});
         assertThatThrownBy(() -> ConfigurationLoader.load(binary, Map.of(), List.of()))
                 .hasMessage("cannot read the configuration file " + binary
-                        + ": line 2 is not valid UTF-8 (byte 0xC3); save the file as UTF-8");
+                        + ": line 2 is not UTF-8 text; save the file as UTF-8");
         assertThatThrownBy(() -> ConfigurationLoader.load(directory, Map.of(), List.of()))
                 .hasMessageStartingWith("cannot read the configuration file " + directory + ": ");
     }

@@ -44,7 +44,7 @@ class ConfigurationReferenceTest {
             Each source overrides the ones before it:
 
             1. The defaults in the tables below.
-            2. One YAML file, in UTF-8 or UTF-16, given by `--config FILE`. Without that option, Covey uses the first
+            2. One YAML file, in UTF-8, given by `--config FILE`. Without that option, Covey uses the first
                `covey.yaml` in the working directory, the installation directory or `/etc/covey`, and logs which it read.
             3. Environment variables. `COVEY_CLUSTER__EVENT_BUS_PORT` sets `cluster.event-bus-port`: two underscores
                separate levels, and one replaces a dash. Single underscores throughout also work, with lower precedence.

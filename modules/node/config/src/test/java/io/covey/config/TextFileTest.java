@@ -36,10 +36,6 @@ class TextFileTest {
         Map<String, byte[]> forms = new LinkedHashMap<>();
         forms.put("UTF-8", CLEAN.getBytes(utf8));
         forms.put("UTF-8 with a mark", ("\uFEFF" + CLEAN).getBytes(utf8));
-        forms.put("UTF-16LE with a mark", ("\uFEFF" + CLEAN).getBytes(StandardCharsets.UTF_16LE));
-        forms.put("UTF-16BE with a mark", ("\uFEFF" + CLEAN).getBytes(StandardCharsets.UTF_16BE));
-        forms.put("UTF-16LE", CLEAN.getBytes(StandardCharsets.UTF_16LE));
-        forms.put("UTF-16BE", CLEAN.getBytes(StandardCharsets.UTF_16BE));
         forms.put("CRLF", CLEAN.replace("\n", "\r\n").getBytes(utf8));
         forms.put("CR", CLEAN.replace("\n", "\r").getBytes(utf8));
         forms.put("no end of the last line", CLEAN.strip().getBytes(utf8));
@@ -83,7 +79,17 @@ class TextFileTest {
         Path file = Files.write(directory.resolve("old"), "a\nKüche\n".getBytes(StandardCharsets.ISO_8859_1));
 
         assertThatThrownBy(() -> TextFile.lines(file, 100))
-                .hasMessageContaining("line 2 is not valid UTF-8 (byte 0xFC); save the file as UTF-8");
+                .hasMessageContaining("line 2 is not UTF-8 text; save the file as UTF-8");
         assertThatThrownBy(() -> TextFile.lines(file, 3)).hasMessageContaining("it is larger than 3 bytes");
+    }
+
+    /** Without a byte-order mark, such text is valid UTF-8, in which a secret would have NULs. */
+    @Test
+    void utf16IsRejected() throws Exception {
+        for (String encoding : List.of("UTF-16", "UTF-16LE", "UTF-16BE")) {
+            Path file = Files.write(directory.resolve("secret"), "secret".getBytes(Charset.forName(encoding)));
+
+            assertThatThrownBy(() -> TextFile.lines(file, 100)).hasMessageContaining("line 1 is not UTF-8 text");
+        }
     }
 }

@@ -78,8 +78,8 @@ class ServerCertificateTest {
     @Test
     void keyMayStandInTheFileOfTheCertificateAndTheFileMayComeFromWindows() throws Exception {
         String text = TestAuthority.pem(keys.getPrivate(), own).replace("\n", "  \r\n");
-        Path windows = directory.resolve("utf16.pem");
-        Files.write(windows, ("\uFEFF" + text).getBytes(StandardCharsets.UTF_16LE));
+        Path windows = directory.resolve("windows.pem");
+        Files.write(windows, text.getBytes(StandardCharsets.UTF_8));
 
         assertThat(chain(read(file("both.pem", "\uFEFF" + text), null, ""), "RSA"))
                 .containsExactly(own);

@@ -1,5 +1,6 @@
 package io.covey.admin;
 
+import io.covey.admin.table.ImportText;
 import io.covey.auth.password.PasswordFile;
 import io.covey.config.ConfigurationException;
 import java.util.ArrayList;
@@ -61,7 +62,7 @@ public final class StateImport {
      * @param file this node's password file
      */
     public void addUsers(String passwordFile, List<User> listed, PasswordFile file) {
-        PasswordFile passwords = Users.parseImport(passwordFile);
+        PasswordFile passwords = UserFile.passwords(ImportText.lines(passwordFile));
         users.prefetch(passwords.names());
         users.prefetch(listed.stream().map(User::name).toList());
         for (User user : listed) {

@@ -1,5 +1,6 @@
 package io.covey.admin;
 
+import io.covey.admin.table.ImportText;
 import io.covey.admin.table.UserTable;
 import io.covey.admin.table.UserTable.Column;
 import io.covey.admin.table.UserTable.Row;
@@ -128,32 +129,44 @@ public final class UserFile {
             BiPredicate<byte[], String> matches,
             BooleanSupplier isLate) {
         UserFile file = new UserFile(options, storedHash, matches);
-        List<String> lines =
-                text.replaceAll("(?m)^\uFEFF+|\u001A+$", "").lines().toList();
-        if (isPasswordFile(lines)) {
-            PasswordFile passwords = Users.parseImport(String.join("\n", lines));
-            passwords
-                    .names()
-                    .forEach(name ->
-                            file.entries.add(new Entry(name, passwords.hashOf(name), null, null, null, null, "")));
-            passwords.names().stream()
-                    .filter(UserFile::looksDifferent)
-                    .forEach(name -> file.warnings.add("the name '" + name
-                            + "' has invisible or combining characters, which clients must send too"));
-            return file;
-        }
         try {
-            UserTable table = UserTable.read(lines);
-            if (table == null) {
-                throw new ConfigurationException(
-                        "unknown format; expected one user:hash per line, JSON, YAML with users, or CSV with"
-                                + " a header such as user_id,password or user_id,password_hash,salt");
-            }
-            file.addAll(table, isLate);
+            file.read(ImportText.lines(text), isLate);
         } catch (ConfigurationException invalid) {
-            throw new ConfigurationException(invalid.getMessage() + "; no user was imported");
+            throw new ConfigurationException(
+                    ImportText.explain(invalid, text.lines().iterator()) + "; no user was imported");
         }
         return file;
+    }
+
+    private void read(List<String> lines, BooleanSupplier isLate) {
+        if (isPasswordFile(lines)) {
+            PasswordFile passwords = passwords(lines);
+            for (String name : passwords.names()) {
+                entries.add(new Entry(name, passwords.hashOf(name), null, null, null, null, ""));
+                if (looksDifferent(name)) {
+                    warnings.add("the name '" + name
+                            + "' has invisible or combining characters, which clients must send too");
+                }
+            }
+            return;
+        }
+        UserTable table = UserTable.read(lines);
+        if (table == null) {
+            throw new ConfigurationException("unknown format; expected one user:hash per line, JSON, YAML with users,"
+                    + " or CSV with a header such as user_id,password or user_id,password_hash,salt");
+        }
+        addAll(table, isLate);
+    }
+
+    /** Parses an imported password file, whose hashes this node must be able to verify. */
+    static PasswordFile passwords(List<String> lines) {
+        try {
+            PasswordFile imported = PasswordFile.parse(lines, "the import");
+            imported.requireCapacity("the import", Runtime.getRuntime().maxMemory());
+            return imported;
+        } catch (PasswordFileException invalid) {
+            throw new ConfigurationException(String.valueOf(invalid.getMessage()));
+        }
     }
 
     /** Returns whether a file that begins with these lines has a user per line or row, so that it can be split. */
@@ -163,7 +176,7 @@ public final class UserFile {
 
     /** Returns the names of the users in a valid file, with the prefixes of their namespaces. */
     public static Collection<String> namesIn(String text) {
-        List<String> lines = text.lines().toList();
+        List<String> lines = ImportText.lines(text);
         UserTable table = isPasswordFile(lines) ? null : UserTable.read(lines);
         try {
             return table == null
@@ -261,11 +274,11 @@ public final class UserFile {
             throw new ConfigurationException("both password and password_hash are given; remove one");
         }
         if (Stream.of(name, password(row)).anyMatch(UserFile::looksDifferent)) {
-            warnings.add(row.place() + ": the name or password has surrounding spaces, or invisible or combining"
-                    + " characters, which clients must send too");
+            warnings.add(row.place() + ": the name or password has surrounding spaces, no-break spaces, or invisible or"
+                    + " combining characters, which clients must send too");
         }
         List<String> rules = items(row.get(Column.RULES), "[;\n]");
-        List<String> roles = items(row.get(Column.ROLES), "[;,\\s]");
+        List<String> roles = items(row.get(Column.ROLES), "[;,\\s\\h]");
         Map<String, String> attributes = attributes(row);
         Users.checked(rules, "the user");
         String hash = password(row).isEmpty()

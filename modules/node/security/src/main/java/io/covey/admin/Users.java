@@ -405,17 +405,6 @@ public final class Users {
         }
     }
 
-    static PasswordFile parseImport(String passwordFile) {
-        try {
-            PasswordFile imported = PasswordFile.parse(
-                    passwordFile.replaceFirst("^\uFEFF", "").lines().toList(), "the import");
-            imported.requireCapacity("the import", Runtime.getRuntime().maxMemory());
-            return imported;
-        } catch (PasswordFileException invalid) {
-            throw new ConfigurationException(invalid.getMessage() + "; no user was imported");
-        }
-    }
-
     /** Returns the change that replaces a user. Without a hash, the user keeps the current password. */
     Change importChange(StateImport.User user, @Nullable String hash, PasswordFile file) {
         String name = user.name();

@@ -182,7 +182,7 @@ class AccessRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"UTF-8, ''", "UTF-8, \uFEFF", "UTF-16LE, \uFEFF", "UTF-16BE, \uFEFF", "UTF-16LE, ''"})
+    @CsvSource({"UTF-8, ''", "UTF-8, \uFEFF"})
     void filesWorkAsEditorsSaveThem(String charset, String mark) throws IOException {
         String text = mark + "user Jürgen\r\ntopic readwrite räume/#\r\n";
         Files.write(file, text.getBytes(Charset.forName(charset)));

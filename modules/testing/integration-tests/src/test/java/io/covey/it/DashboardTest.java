@@ -466,10 +466,13 @@ class DashboardTest {
     @Tag("integrations")
     void usersAreImportedFromASpreadsheetAndFoundInTheAuditLog() throws Exception {
         Path file = Files.writeString(
-                directory.resolve("users.csv"), "User;Password\r\nküche;secret\r\n", StandardCharsets.UTF_16);
+                directory.resolve("users.csv"), "User;Password\r\nküche;secret\r\n", StandardCharsets.ISO_8859_1);
         browser.go("users");
         browser.named("Import users").click();
         browser.find("input[type=file]").sendKeys(file.toString());
+        browser.named("Import").click();
+        browser.awaitText("Line 2 is not UTF-8 text");
+        browser.find("select[name=encoding]").sendKeys("windows-1252");
         browser.named("Import").click();
         browser.awaitText("Imported users: 1");
         browser.named("Close").click();

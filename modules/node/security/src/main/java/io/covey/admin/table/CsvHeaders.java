@@ -1,16 +1,21 @@
 package io.covey.admin.table;
 
+import io.covey.config.ConfigurationException;
+import java.io.StringReader;
+import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import org.apache.commons.lang3.StringUtils;
+import org.jspecify.annotations.Nullable;
 
-/** Recognizes the header of an imported file. The command line repeats it in each part of a large file. */
+/** Finds the header of an imported CSV file. The command line repeats it in each part of a large file. */
 public final class CsvHeaders {
-    /** How far the header is searched for, below titles and empty rows. */
-    public static final int LINE_MAX = 50;
-
     public static final String SEPARATORS = ",;\t|";
     /** The names of the column with client ids, without case, spaces and punctuation. */
     public static final String CLIENT_ID = "clientids?|clientidentifier|deviceids?|客户端id";
+
+    /** How far the header is searched for, below titles and empty rows. */
+    private static final int LINE_MAX = 50;
 
     private static final Pattern CLIENT_ID_COLUMN = Pattern.compile(CLIENT_ID, Pattern.CASE_INSENSITIVE);
     private static final Pattern OTHER_ID_COLUMN = Pattern.compile(
@@ -21,21 +26,44 @@ public final class CsvHeaders {
 
     private CsvHeaders() {}
 
-    /** Returns whether a line is the header of a file with users. */
-    public static boolean isOfUsers(String line) {
-        return SEPARATORS.chars().anyMatch(separator -> UserTable.isHeader(line, (char) separator));
+    /**
+     * The header of a file.
+     *
+     * @param index the number of lines above it
+     */
+    public record Header(int index, char separator) {}
+
+    /** Returns the header of a file with users, or null if it has none. */
+    public static @Nullable Header ofUsers(List<String> lines) {
+        return find(lines, UserTable::isHeader);
     }
 
-    /** Returns whether a line is the header of a file with sessions. */
-    public static boolean isOfSessions(String line) {
-        return SEPARATORS.chars().anyMatch(separator -> isOfSessions(line, (char) separator));
+    /** Returns the header of a file with sessions, or null if it has none. */
+    public static @Nullable Header ofSessions(List<String> lines) {
+        return find(lines, cells -> cells.stream()
+                .anyMatch(name -> matches(CLIENT_ID_COLUMN, name) && StringUtils.containsNone(name, SEPARATORS)));
     }
 
-    /** Returns whether a line is the header of a file with sessions that uses this separator. */
-    public static boolean isOfSessions(String line, char separator) {
-        return Stream.of(line.split(Pattern.quote(String.valueOf(separator)), -1))
-                .anyMatch(name -> matches(CLIENT_ID_COLUMN, name)
-                        && name.strip().chars().noneMatch(c -> SEPARATORS.indexOf(c) >= 0));
+    private static @Nullable Header find(List<String> lines, Predicate<List<String>> isHeader) {
+        for (int i = 0; i < Math.min(lines.size(), LINE_MAX); i++) {
+            for (int candidate = 0; candidate < SEPARATORS.length(); candidate++) {
+                char separator = SEPARATORS.charAt(candidate);
+                if (isHeader.test(cells(lines.get(i), separator))) {
+                    return new Header(i, separator);
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Returns the cells of a line, or none if its quotes are malformed. */
+    public static List<String> cells(String line, char separator) {
+        try {
+            CsvRecords.Line record = new CsvRecords(new StringReader(line), separator, 0).next();
+            return record == null ? List.of() : record.cells();
+        } catch (ConfigurationException malformed) {
+            return List.of(); // a title with quotes, or a header with another separator
+        }
     }
 
     /** Returns whether a text is a usual title of a column that identifies devices, such as {@code serial}. */

@@ -90,15 +90,12 @@ public final class UserTable {
             table.readJson(YamlToJson.document(text, true));
             return table;
         }
-        for (int i = 0; i < Math.min(lines.size(), CsvHeaders.LINE_MAX); i++) {
-            for (char separator : new char[] {',', ';', '\t', '|'}) {
-                if (isHeader(lines.get(i), separator)) {
-                    table.readCsv(CsvLine.parse(String.join("\n", lines.subList(i, lines.size())), separator, i));
-                    return table;
-                }
-            }
+        CsvHeaders.Header header = CsvHeaders.ofUsers(lines);
+        if (header == null) {
+            return null;
         }
-        return null;
+        table.readCsv(CsvRecords.all(lines, header));
+        return table;
     }
 
     public static boolean isJson(String text) {
@@ -109,8 +106,8 @@ public final class UserTable {
         return lines.stream().anyMatch(SECTION.asMatchPredicate());
     }
 
-    static boolean isHeader(String line, char separator) {
-        List<@Nullable Column> columns = columns(List.of(line.split(Pattern.quote(String.valueOf(separator)), -1)));
+    static boolean isHeader(List<String> cells) {
+        List<@Nullable Column> columns = columns(cells);
         return columns.contains(Column.USER)
                 && columns.stream().filter(Objects::nonNull).count() > 1;
     }
@@ -121,10 +118,10 @@ public final class UserTable {
         return columns;
     }
 
-    private void readCsv(List<CsvLine> lines) {
+    private void readCsv(List<CsvRecords.Line> lines) {
         List<String> header = lines.get(0).cells();
         List<@Nullable Column> columns = columns(header);
-        for (CsvLine line : lines) {
+        for (CsvRecords.Line line : lines) {
             String joined = TextFile.strip(String.join("", line.cells()));
             if (joined.isEmpty() || line.cells().equals(header) || line.cells().size() == 1 && joined.startsWith("#")) {
                 continue;

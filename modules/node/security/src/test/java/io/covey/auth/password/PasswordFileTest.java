@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.covey.auth.hash.PasswordHash;
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,7 +97,7 @@ class PasswordFileTest {
         Path path = Files.write(directory.resolve("binary"), new byte[] {(byte) 0xC3, 0x28});
 
         assertThatThrownBy(() -> PasswordFile.read(path))
-                .hasMessageEndingWith(": line 1 is not valid UTF-8 (byte 0xC3); save the file as UTF-8");
+                .hasMessageEndingWith(": line 1 is not UTF-8 text; save the file as UTF-8");
     }
 
     /** Editors of several systems have saved the file. A byte-order mark must not become part of the first user's name. */
@@ -115,12 +114,10 @@ class PasswordFileTest {
                 clean.replace("\n", "\u00A0\n"),
                 "\u00A0" + clean.replace(":", ": "),
                 clean.strip())) {
-            for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
-                PasswordFile read = PasswordFile.read(Files.write(path, text.getBytes(charset)));
-                assertThat(read.users()).isEqualTo(2);
-                assertThat(read.hashOf("müller")).isEqualTo(FOREIGN);
-                assertThat(read.hashOf("ben")).isEqualTo(FOREIGN);
-            }
+            PasswordFile read = PasswordFile.read(Files.writeString(path, text));
+            assertThat(read.users()).isEqualTo(2);
+            assertThat(read.hashOf("müller")).isEqualTo(FOREIGN);
+            assertThat(read.hashOf("ben")).isEqualTo(FOREIGN);
         }
         PasswordFile.change(path, users -> users.without("müller"));
         assertThat(Files.readString(path)).isEqualTo("# sensors\n\nben:" + FOREIGN + "\n");

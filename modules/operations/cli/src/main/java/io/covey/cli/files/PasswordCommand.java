@@ -72,7 +72,7 @@ public final class PasswordCommand implements Runnable {
         return password.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Returns the first line of standard input. Accepts UTF-16 and CRLF, which Windows programs write. */
+    /** Returns the first line of standard input. Accepts a byte-order mark and CRLF. */
     private static String firstLine() {
         Path name = Path.of("standard input");
         try {
@@ -91,9 +91,7 @@ public final class PasswordCommand implements Runnable {
             line.write(next);
             next = in.read();
         }
-        byte[] bytes = line.toByteArray();
-        boolean isCut = bytes.length % 2 == 1 && bytes[bytes.length - 1] == 0; // the first byte of a UTF-16BE newline
-        return isCut ? Arrays.copyOf(bytes, bytes.length - 1) : bytes;
+        return line.toByteArray();
     }
 
     /** Prompts for the password twice, without echo. */

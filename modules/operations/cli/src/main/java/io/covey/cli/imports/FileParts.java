@@ -1,33 +1,39 @@
 package io.covey.cli.imports;
 
 import io.covey.admin.table.CsvHeaders;
+import io.covey.admin.table.CsvHeaders.Header;
+import io.covey.admin.table.CsvRecords;
+import io.covey.admin.table.CsvRecords.Line;
+import io.covey.admin.table.ImportText;
+import io.covey.config.ConfigurationException;
 import io.covey.config.TextFile;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.util.Objects;
-import java.util.function.Predicate;
+import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Splits a file between its rows. Each part is a valid file, because it repeats the header. */
 final class FileParts implements AutoCloseable {
     /** Keeps a part below the limits of a request, even if most characters are separators. */
-    private static final int CHARS_MAX = 1_500_000;
-
-    /** A quote that is open for more lines is a stray one, and does not delay the split any longer. */
-    private static final int QUOTED_LINES_MAX = 2_000;
+    static final int CHARS_MAX = 1_500_000;
 
     private static final Pattern LINE_NUMBER = Pattern.compile("(?<=\\blines? |\\blines \\d{1,9} and )\\d{1,9}\\b");
 
-    private final BufferedReader in;
+    private final ImportFile file;
     private final int rowsMax;
-    /** The index of the header's line, or -1. */
-    private final int headerIndex;
+    private final String headerText;
 
-    private final String header;
-    private @Nullable String next;
+    /** Supplies the text of the parts, which is sent unchanged. */
+    private final BufferedReader in;
+
+    /** Runs ahead of {@link #in} to find the end of each row, since a quoted cell may have several lines. */
+    private final BufferedReader ahead;
+
+    private final @Nullable CsvRecords records;
+    private final List<String> headerCells;
+    private @Nullable Line next;
     private int consumed;
-    private int quotedLines;
 
     /**
      * Consecutive rows of the file.
@@ -45,69 +51,73 @@ final class FileParts implements AutoCloseable {
         }
     }
 
-    FileParts(ImportFile file, Predicate<String> isHeader, int rowsMax) throws IOException {
+    /** Splits a CSV file with this header. Without a header, each line is a row. */
+    FileParts(ImportFile file, @Nullable Header header, int rowsMax) throws IOException {
+        this.file = file;
         this.rowsMax = rowsMax;
-        header = file.head().stream()
-                .limit(CsvHeaders.LINE_MAX)
-                .filter(isHeader)
-                .findFirst()
-                .orElse("");
-        headerIndex = header.isEmpty() ? -1 : file.head().indexOf(header);
+        headerText = header == null ? "" : file.head().get(header.index()) + "\n";
+        headerCells = header == null ? List.of() : CsvHeaders.cells(headerText, header.separator());
         in = file.reader();
-        next = Objects.requireNonNullElse(in.readLine(), "");
+        ahead = file.reader();
+        for (int i = 0; header != null && i <= header.index(); i++) {
+            ahead.readLine();
+        }
+        records = header == null ? null : new CsvRecords(ahead, header.separator(), header.index() + 1);
+        next = new Line(header == null ? 0 : header.index() + 1, List.of());
     }
 
     boolean hasNext() {
         return next != null;
     }
 
+    /** Returns the next part, or throws a {@link ConfigurationException} if the quotes of a cell are malformed. */
     Part next() throws IOException {
         int before = consumed;
-        boolean repeatsHeader = before > 0 && headerIndex >= 0;
-        StringBuilder text = new StringBuilder(repeatsHeader ? header + "\n" : "");
+        boolean repeatsHeader = before > 0 && records != null;
+        StringBuilder text = new StringBuilder(repeatsHeader ? headerText : "");
         int rows = 0;
-        for (; next != null; next = in.readLine()) {
-            String line = TextFile.withoutMarks(next);
-            if (consumed > headerIndex && quotedLines == 0 && isRow(line)) {
+        for (Line row = next; row != null; row = next) {
+            if (isRow(row)) {
                 if (rows == rowsMax || (rows > 0 && text.length() >= CHARS_MAX)) {
                     break;
                 }
                 rows++;
             }
-            boolean isOpen = headerIndex >= 0 && consumed > headerIndex && endsInQuotes(line, quotedLines > 0);
-            quotedLines = isOpen && quotedLines < QUOTED_LINES_MAX ? quotedLines + 1 : 0;
-            text.append(line).append('\n');
-            consumed++;
+            Line following = after(row);
+            for (int end = following == null ? file.lines() : following.number() - 1; consumed < end; consumed++) {
+                text.append(in.readLine()).append('\n');
+            }
+            next = following;
         }
         return new Part(text.toString(), repeatsHeader ? before - 1 : before, before + 1, consumed);
     }
 
-    private boolean isRow(String line) {
-        String text = TextFile.strip(line);
-        return !text.startsWith("#")
-                && !text.startsWith("```")
-                && !line.equals(header)
-                && text.chars().anyMatch(Character::isLetterOrDigit);
-    }
-
-    /** Returns whether a quoted cell continues in the next line. A quote within an unquoted cell is plain text. */
-    private boolean endsInQuotes(String line, boolean startsInQuotes) {
-        boolean isOpen = startsInQuotes;
-        boolean mayOpen = true;
-        for (int i = 0; i < line.length(); i++) {
-            char c = line.charAt(i);
-            if (c == '"' && (isOpen || mayOpen)) {
-                isOpen = !isOpen;
-                mayOpen = true; // a doubled quote
-            } else if (c != ' ') {
-                mayOpen = CsvHeaders.SEPARATORS.indexOf(c) >= 0 && header.indexOf(c) >= 0;
+    private @Nullable Line after(Line row) throws IOException {
+        if (records == null) {
+            String line = ahead.readLine();
+            return line == null ? null : new Line(row.number() + 1, List.of(line));
+        }
+        try {
+            return records.next();
+        } catch (ConfigurationException malformed) {
+            try (BufferedReader all = file.reader()) {
+                throw new ConfigurationException(
+                        ImportText.explain(malformed, all.lines().iterator()));
             }
         }
-        return isOpen;
+    }
+
+    /** Returns whether a record is not empty, a comment or a repeated header. A part must not consist of those alone. */
+    private boolean isRow(Line line) {
+        String text = TextFile.strip(String.join("", line.cells()));
+        return !text.startsWith("#")
+                && !line.cells().equals(headerCells)
+                && text.chars().anyMatch(Character::isLetterOrDigit);
     }
 
     @Override
     public void close() throws IOException {
         in.close();
+        ahead.close();
     }
 }

@@ -5,59 +5,61 @@ import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A text file that can be read several times. Excel saves it in the system's legacy encoding unless asked for UTF-8. */
+/** A text file that can be read several times, also if it is a pipe. */
 public final class ImportFile {
     /** The maximum size of a pipe, and of a file that is sent in one request. */
     private static final int IN_MEMORY_BYTES_MAX = 32 << 20;
 
     private static final int HEAD_LINES = 1_000;
+    private static final String EXAMPLES = "such as windows-1252, UTF-16 or GBK";
 
     private final Path path;
     /** The content of a pipe, or null for a regular file. */
     private final byte @Nullable [] piped;
 
+    private final Charset charset;
     private final List<String> head = new ArrayList<>();
-    private Charset charset = StandardCharsets.UTF_8;
     private int lines;
+    private long chars;
 
-    private ImportFile(Path path, byte @Nullable [] piped) {
+    private ImportFile(Path path, Charset charset) throws IOException {
         this.path = path;
-        this.piped = piped;
+        this.charset = charset;
+        this.piped = Files.isRegularFile(path) ? null : readPipe(path);
     }
 
-    /** Opens a file, and checks that all of it can be decoded. A null encoding is detected. */
+    /** Opens a file, and checks that all of it is text in the encoding of {@code --encoding}, or else in UTF-8. */
     public static ImportFile open(Path path, @Nullable String encoding) throws IOException {
-        ImportFile file = new ImportFile(path, Files.isRegularFile(path) ? null : readPipe(path));
-        byte[] start;
-        try (InputStream in = file.bytes()) {
-            start = in.readNBytes(3);
+        Charset charset;
+        try {
+            charset = encoding == null ? StandardCharsets.UTF_8 : Charset.forName(encoding);
+        } catch (IllegalArgumentException unknown) {
+            throw new IOException("unknown --encoding '" + encoding + "'; expected a name " + EXAMPLES, unknown);
         }
-        if (Arrays.equals(start, new byte[] {'P', 'K', 3})) {
-            throw new IOException("it is a workbook or a ZIP file; save the sheet as CSV");
-        }
-        if (encoding == null) {
-            if (file.decodes(TextFile.charset(start).name())) {
-                return file;
+        ImportFile file = new ImportFile(path, charset);
+        try (BufferedReader in = file.reader()) {
+            for (String line = in.readLine(); line != null; line = in.readLine()) {
+                file.chars += line.length() + 1;
+                if (file.lines++ < HEAD_LINES) {
+                    file.head.add(TextFile.withoutMarks(line));
+                }
+                if (!TextFile.isDecoded(line)) {
+                    throw new IOException(
+                            file.head.get(0).startsWith("PK\3")
+                                    ? "it is a workbook or a ZIP file; save the sheet as CSV"
+                                    : "line " + file.lines + " is not " + charset + " text; save the file as UTF-8, or"
+                                            + " name its encoding with --encoding, " + EXAMPLES);
+                }
             }
-            System.err.println("covey: warning: " + path
-                    + " is not UTF-8, so it is read as windows-1252; for another encoding, use --encoding");
-        }
-        String name = Objects.requireNonNullElse(encoding, "windows-1252");
-        if (!file.decodes(name)) {
-            throw new IOException("it cannot be decoded as '" + name + "'; check --encoding, or save it as UTF-8");
         }
         return file;
     }
@@ -72,34 +74,16 @@ public final class ImportFile {
         }
     }
 
-    private boolean decodes(String encoding) throws IOException {
-        head.clear();
-        lines = 0;
-        try {
-            charset = Charset.forName(encoding);
-            try (BufferedReader in = reader()) {
-                for (String line = in.readLine(); line != null; line = in.readLine()) {
-                    if (lines++ < HEAD_LINES) {
-                        head.add(TextFile.withoutMarks(line));
-                    }
-                }
-            }
-            return true;
-        } catch (CharacterCodingException | IllegalArgumentException invalid) {
-            return false;
-        }
-    }
-
-    private InputStream bytes() throws IOException {
-        return piped == null ? Files.newInputStream(path) : new ByteArrayInputStream(piped);
-    }
-
     BufferedReader reader() throws IOException {
-        return new BufferedReader(new InputStreamReader(bytes(), charset.newDecoder()));
+        return TextFile.reader(piped == null ? Files.newInputStream(path) : new ByteArrayInputStream(piped), charset);
     }
 
     int lines() {
         return lines;
+    }
+
+    long chars() {
+        return chars;
     }
 
     /** Returns the first lines, from which the format is detected. */
@@ -114,7 +98,7 @@ public final class ImportFile {
                     + " bytes; a larger file must be CSV or a password file, without --prune");
         }
         try (BufferedReader in = reader()) {
-            return in.lines().map(TextFile::withoutMarks).collect(Collectors.joining("\n"));
+            return in.lines().collect(Collectors.joining("\n"));
         }
     }
 }

@@ -35,34 +35,39 @@ public final class SessionUpload {
     /** Sends the file. Stops after a part with unconfirmed sessions, because each further one would time out too. */
     public SessionsImported send(ImportFile file) throws IOException, InterruptedException {
         SessionsImported total = new SessionsImported(0, 0, 0, 0, 0, List.of(), List.of(), dryRun);
-        try (FileParts parts = new FileParts(file, CsvHeaders::isOfSessions, ROWS_PER_PART);
+        try (FileParts parts = new FileParts(file, CsvHeaders.ofSessions(file.head()), ROWS_PER_PART);
                 ProgressBar progress = new ProgressBar(dryRun ? "checking" : "importing", file.lines())) {
+            int sentLines = 0;
             while (parts.hasNext() && total.unconfirmed() == 0) {
-                FileParts.Part part = parts.next();
-                total = sum(total, sendPart(part, total), part, parts.hasNext());
-                progress.update(part.lastLine());
+                try {
+                    FileParts.Part part = parts.next();
+                    total = sum(total, sendPart(part), part, parts.hasNext());
+                    sentLines = part.lastLine();
+                } catch (ConfigurationException failed) {
+                    if (dryRun || sentLines == 0) {
+                        throw failed;
+                    }
+                    throw new ConfigurationException(
+                            String.valueOf(failed.getMessage()).replace("; no session was created", "")
+                                    + "; the import stopped at line " + (sentLines + 1) + ", after creating at least "
+                                    + total.created() + " sessions; it is safe to run again");
+                }
+                progress.update(sentLines);
             }
         }
         return total;
     }
 
-    private SessionsImported sendPart(FileParts.Part part, SessionsImported before) throws InterruptedException {
+    private SessionsImported sendPart(FileParts.Part part) throws InterruptedException {
         try {
             return client.send(
                             SessionsApi.IMPORT,
                             new SessionImportRequest(dryRun, new SessionImport(part.text(), defaults)))
                     .value();
         } catch (ConfigurationException failed) {
-            if (part.firstLine() == 1) {
-                throw failed;
-            }
-            String cause = part.renumber(String.valueOf(failed.getMessage()));
-            throw new ConfigurationException(
-                    dryRun
-                            ? cause
-                            : cause.replace("; no session was created", "") + "; the import stopped at line "
-                                    + part.firstLine() + ", after creating at least " + before.created()
-                                    + " sessions; it is safe to run again");
+            throw part.offset() == 0
+                    ? failed
+                    : new ConfigurationException(part.renumber(String.valueOf(failed.getMessage())));
         }
     }
 

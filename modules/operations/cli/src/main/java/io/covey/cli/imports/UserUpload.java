@@ -47,7 +47,8 @@ public final class UserUpload {
 
     /** Sends the file. Pruning needs all of it in one request. */
     public UsersImported send(Confirmation confirmation, boolean prune) throws IOException, InterruptedException {
-        if (prune || !UserFile.isSplittable(file.head()) || isOnePart()) {
+        boolean isSmall = file.lines() <= UserFile.PASSWORDS_MAX && file.chars() <= FileParts.CHARS_MAX;
+        if (prune || isSmall || !UserFile.isSplittable(file.head())) {
             return request(file.text(), confirmation, prune);
         }
         LongStream.Builder names = LongStream.builder();
@@ -57,13 +58,7 @@ public final class UserUpload {
     }
 
     private FileParts parts() throws IOException {
-        return new FileParts(file, CsvHeaders::isOfUsers, UserFile.PASSWORDS_MAX);
-    }
-
-    private boolean isOnePart() throws IOException {
-        try (FileParts parts = parts()) {
-            return parts.next().lastLine() >= file.lines();
-        }
+        return new FileParts(file, CsvHeaders.ofUsers(file.head()), UserFile.PASSWORDS_MAX);
     }
 
     private UsersImported request(String text, Confirmation confirmation, boolean prune) throws InterruptedException {

@@ -65,7 +65,7 @@ final class SessionCreationOptions {
 
     @Option(
             names = "--encoding",
-            description = "the encoding of an imported file, such as GBK (default: UTF-8 or UTF-16, else windows-1252)")
+            description = "the encoding of an imported file, such as windows-1252, UTF-16 or GBK (default: UTF-8)")
     @Nullable
     String encoding;
 

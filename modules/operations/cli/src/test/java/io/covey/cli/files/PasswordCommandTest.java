@@ -66,21 +66,20 @@ class PasswordCommandTest {
     @Test
     void aPasswordFromAFileIsTheOneThatItsEditorShows() throws Exception {
         Path file = directory.resolve("passwords");
-        for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
-            for (String text : List.of("schlüssel\n", "\uFEFFschlüssel\r\nignored\r\n", "\uFEFFschlüssel")) {
-                assertThat(run(text.getBytes(charset), "passwd", file.toString(), "anna", "--password-stdin"))
-                        .isZero();
+        for (String text : List.of("schlüssel\n", "\uFEFFschlüssel\r\nignored\r\n", "\uFEFFschlüssel")) {
+            assertThat(run(text, "passwd", file.toString(), "anna", "--password-stdin"))
+                    .isZero();
 
-                String hash = Files.readString(file).strip().substring("anna:".length());
-                assertThat(BCrypt.verifyer().verify("schlüssel".toCharArray(), hash).verified)
-                        .as("%s of %s", charset, text)
-                        .isTrue();
-            }
+            String hash = Files.readString(file).strip().substring("anna:".length());
+            assertThat(BCrypt.verifyer().verify("schlüssel".toCharArray(), hash).verified)
+                    .as(text)
+                    .isTrue();
         }
-        byte[] old = "schlüssel\n".getBytes(StandardCharsets.ISO_8859_1);
-        assertThat(run(old, "passwd", file.toString(), "anna", "--password-stdin"))
-                .isEqualTo(MISTAKE);
-        assertThat(told.toString()).contains("line 1 is not valid UTF-8");
+        for (Charset charset : List.of(StandardCharsets.ISO_8859_1, StandardCharsets.UTF_16LE)) {
+            assertThat(run("schlüssel\n".getBytes(charset), "passwd", file.toString(), "anna", "--password-stdin"))
+                    .isEqualTo(MISTAKE);
+        }
+        assertThat(told.toString()).contains("line 1 is not UTF-8 text");
     }
 
     private int run(String typed, String... arguments) {

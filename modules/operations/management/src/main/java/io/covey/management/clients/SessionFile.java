@@ -1,7 +1,8 @@
 package io.covey.management.clients;
 
 import io.covey.admin.table.CsvHeaders;
-import io.covey.admin.table.CsvLine;
+import io.covey.admin.table.CsvRecords;
+import io.covey.admin.table.ImportText;
 import io.covey.api.SessionsApi.SessionTemplate;
 import io.covey.broker.operator.PreparedSession;
 import io.covey.config.ConfigurationException;
@@ -35,7 +36,7 @@ final class SessionFile {
 
     private static final String SEPARATORS = CsvHeaders.SEPARATORS;
     private static final Pattern NOT_A_LETTER = Pattern.compile("[^\\p{L}\\p{N}]");
-    private static final Pattern INVISIBLE = Pattern.compile("(?! )[\\p{C}\\p{Z}\\uFFFD]");
+    private static final Pattern INVISIBLE = Pattern.compile("(?! )[\\p{C}\\p{Z}]");
     private static final Pattern ROUNDED_NUMBER = Pattern.compile("\\d([.,]\\d+)?E\\+\\d+");
     private static final Pattern QOS = Pattern.compile("([12])(?:[.,]0+)?");
     private static final Pattern EXPIRY = Pattern.compile("(\\d{1,10})(?:[.,]00?)? ?([smhd]?)");
@@ -94,15 +95,15 @@ final class SessionFile {
         if (defaults.subscriptions() != null && defaults.subscriptions().size() > PreparedSession.FILTERS_MAX) {
             throw new ApiException("at most " + PreparedSession.FILTERS_MAX + " subscriptions are allowed");
         }
-        String plain = text.replaceAll("(?m)^\uFEFF+|\u001A+$", "");
-        if (plain.stripLeading().startsWith("[") || plain.stripLeading().startsWith("{\"")) {
+        String start = TextFile.strip(text);
+        if (start.startsWith("[") || start.startsWith("{\"")) {
             throw new ApiException("the file looks like JSON; expected one client id per line, or CSV");
         }
         SessionFile file = new SessionFile(defaults);
         try {
-            file.read(plain.lines().toList());
+            file.read(ImportText.lines(text));
         } catch (ConfigurationException malformed) {
-            throw new ApiException(malformed.getMessage() + "; no session was created");
+            throw new ApiException(ImportText.explain(malformed, text.lines().iterator()) + "; no session was created");
         }
         if (file.lines.isEmpty()) {
             throw new ApiException("the file has no client id");
@@ -122,17 +123,13 @@ final class SessionFile {
     }
 
     private void read(List<String> text) {
-        for (int i = 0; i < Math.min(text.size(), CsvHeaders.LINE_MAX); i++) {
-            for (int candidate = 0; candidate < SEPARATORS.length(); candidate++) {
-                char separator = SEPARATORS.charAt(candidate);
-                if (CsvHeaders.isOfSessions(text.get(i), separator)) {
-                    if (text.subList(0, i).stream().anyMatch(line -> !isBlank(line) && !isComment(line))) {
-                        warnings.add("ignored the text above the header in line " + (i + 1));
-                    }
-                    readTable(CsvLine.parse(String.join("\n", text.subList(i, text.size())), separator, i));
-                    return;
-                }
+        CsvHeaders.Header header = CsvHeaders.ofSessions(text);
+        if (header != null) {
+            if (text.subList(0, header.index()).stream().anyMatch(line -> !isBlank(line) && !line.startsWith("#"))) {
+                warnings.add("ignored the text above the header in line " + (header.index() + 1));
             }
+            readTable(CsvRecords.all(text, header));
+            return;
         }
         requireSubscriptions();
         for (int i = 0; i < text.size(); i++) {
@@ -169,11 +166,6 @@ final class SessionFile {
         return TextFile.strip(line).chars().allMatch(c -> SEPARATORS.indexOf(c) >= 0);
     }
 
-    /** Returns whether a line is a comment, or the fence of a Markdown code block that the list was copied from. */
-    private static boolean isComment(String line) {
-        return line.startsWith("#") || line.startsWith("```");
-    }
-
     private void requireSubscriptions() {
         if (defaults.subscriptions() == null || defaults.subscriptions().isEmpty()) {
             throw new ApiException("no subscriptions are given; give them for all lines, or in a CSV file with the"
@@ -182,7 +174,7 @@ final class SessionFile {
     }
 
     private void readPlain(int number, String text) {
-        if (isBlank(text) || isComment(text)) {
+        if (isBlank(text) || text.startsWith("#")) {
             return;
         }
         String clientId = text.length() > 2 && text.startsWith("\"") && text.endsWith("\"")
@@ -200,15 +192,17 @@ final class SessionFile {
         }
     }
 
-    private void readTable(List<CsvLine> table) {
+    private void readTable(List<CsvRecords.Line> table) {
         List<String> header = table.get(0).cells();
         Map<Column, Integer> columns = columns(header);
         if (!columns.containsKey(Column.SUBSCRIPTIONS)) {
             requireSubscriptions();
         }
-        for (CsvLine row : table) {
+        for (CsvRecords.Line row : table) {
             List<String> cells = row.cells().stream().map(TextFile::strip).toList();
-            if (cells.stream().allMatch(String::isEmpty) || row.cells().equals(header) || isComment(cells.get(0))) {
+            if (cells.stream().allMatch(String::isEmpty)
+                    || row.cells().equals(header)
+                    || cells.get(0).startsWith("#")) {
                 continue;
             }
             Map<Column, String> values = new EnumMap<>(Column.class);
@@ -257,7 +251,10 @@ final class SessionFile {
                 throw new ApiException("the line has no client id");
             }
             if (INVISIBLE.matcher(clientId).find()) {
-                throw new ApiException("the client id has an invisible character");
+                throw new ApiException("the client id has a no-break space or an invisible character");
+            }
+            if (clientId.startsWith("`")) {
+                throw new ApiException("the client id starts with a backtick; remove the Markdown around the list");
             }
             if (ROUNDED_NUMBER.matcher(clientId).matches()) {
                 throw new ApiException(
@@ -293,7 +290,8 @@ final class SessionFile {
         if (own.stream()
                 .anyMatch(filter ->
                         filter.contains(",") || INVISIBLE.matcher(filter).find())) {
-            throw new ApiException("a Topic Filter has a comma or an invisible character; separate filters with ;");
+            throw new ApiException(
+                    "a Topic Filter has a comma, a no-break space or an invisible character; separate filters with ;");
         }
         return Stream.concat(common.stream(), own.stream()).toList();
     }

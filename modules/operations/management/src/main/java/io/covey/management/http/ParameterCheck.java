@@ -5,6 +5,7 @@ import io.covey.api.binding.ApiField;
 import io.covey.api.binding.Endpoint;
 import io.covey.api.binding.RequestReader;
 import io.covey.config.Spelling;
+import io.covey.protocol.Utf8;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.ext.web.RoutingContext;
 import java.util.HashMap;
@@ -61,6 +62,9 @@ public final class ParameterCheck {
             }
         }
         Buffer body = changes ? context.body().buffer() : null;
+        if (body != null && !Utf8.isWellFormed(body.getBytes())) { // decoding it would silently change a password
+            throw new ApiException("the body is not valid UTF-8; convert it to UTF-8");
+        }
         RequestReader<Q> reader = new RequestReader<>(endpoint, given, body == null ? "" : body.toString());
         context.put(IS_DRY_RUN, reader.isDryRun());
         return reader;

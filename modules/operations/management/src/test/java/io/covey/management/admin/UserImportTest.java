@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.covey.admin.Users;
 import io.covey.bucket.model.FormatVersion;
 import io.vertx.core.json.JsonObject;
+import java.nio.charset.StandardCharsets;
 import java.text.Normalizer;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -58,6 +59,10 @@ class UserImportTest {
             strings = {
                 "user_id,password,is_superuser\n007,'a,b',false",
                 "\uFEFFsep=;\r\nDevices: 2030;;\r\n;;\r\nUser Name;Password;Superuser;\r\n007;a,b;FALSCH;\r\n;;\r\n",
+                "USER_ID|PASSWORD\n007|a,b\n",
+                "Report 'May', 2030\n\n'user_id';'password'\n'007';'a,b'\n\u001A",
+                "\uFEFFuser_id,password\n\uFEFFuser_id,password\n\u00A0007\u00A0,'a,b'",
+                "password,user_id,note\n'a,b',007,'two\r\nlines'\n,,\n",
                 "note\tpassword\tuser\r\ta,b\t='007'\r",
                 "'user_id', 'password'\n 007 , 'a,b'\n\n'user_id', 'password'\n",
                 "[{'user_id':'007','password':'a,b','is_superuser':false,'salt':null}]"
@@ -114,6 +119,8 @@ class UserImportTest {
                 "bob,a,hunter2",
                 "bob,a,,,hunter2",
                 "bob,'hunter2",
+                "```",
+                "'b\tb',hunter2",
                 "8.61E+14,a",
                 "#a,hunter2",
                 "bob,,,permit")) {
@@ -144,5 +151,52 @@ class UserImportTest {
         assertThat(importFile(200, text.replace("NAME", Normalizer.normalize("küche", Normalizer.Form.NFD))))
                 .contains("combining");
         assertThat(importFile(200, text.replace("NAME", "küche"))).doesNotContain("combining");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "user,password\nann,'hunter2'\u00A0",
+                "user,password\nann,\u00A0'hunter2,x'",
+                "user,password,rules\nann,hunter2,al\u00A0low a",
+                "[\n\u00A0{'user':'ann','password':'hunter2'}]",
+                "users:\n  ann:\u00A0{password: hunter2}",
+                "users:\n\u00A0\u00A0ann:\n    password: hunter2"
+            })
+    void anErrorNamesANoBreakSpace(String text) throws Exception {
+        assertThat(importFile(400, text))
+                .contains("line 2 has a no-break space (U+00A0)")
+                .doesNotContain("hunter2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Goë Lösé", "Тизу", "杆鸽留吵", "뎐띤녈", "7 ℃, 64 µm", "<b>a</b>&nbsp;", "**a**", "0123"})
+    void namesAndPasswordsAreStoredAsWritten(String text) throws Exception {
+        importFile(200, "user,password\n'" + text + "','" + text + "'");
+
+        assertThat(node.accepts("tcp", text, text)).isTrue();
+    }
+
+    @Test
+    void aNoBreakSpaceInAnotherRowIsNotBlamed() throws Exception {
+        assertThat(importFile(400, "user,password\nann\u00A0,secret\nbob,"))
+                .contains("line 3: ")
+                .doesNotContain("no-break");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"k\uFFFDche", "k\0"})
+    void aPasswordThatWasDecodedWronglyIsRejected(String password) throws Exception {
+        assertThat(importFile(400, "user,password\nann," + password))
+                .contains("line 2 ", "wrong encoding", "--encoding");
+        node.send(404, "GET /users/ann");
+    }
+
+    @Test
+    void aBodyInAnotherEncodingIsRejected() throws Exception {
+        byte[] body = "{\"password\":\"küche\"}".getBytes(StandardCharsets.ISO_8859_1);
+
+        assertThat(node.port.send("PUT", "/api/v1/users/ann", body).body()).contains("not valid UTF-8");
+        node.send(404, "GET /users/ann");
     }
 }

@@ -29,7 +29,6 @@ class SessionFileTest {
                 "007\nb",
                 "\uFEFF007\r\n\r\n b \r\n\u001A",
                 "# devices\r\"007\"\r\"b\"",
-                "```csv\nclient_id\n007\nb\n```",
                 "Client ID\n007\nb\nClient ID",
                 "Devices of plant 2;;\n;;\nsite;device_id;qos\nx;=\"007\";\n;;\ny;\"b\";1,0",
                 "\"note\"\t\"clientId\"\n\"a, b\"\t007\n\tb\n\tb"
@@ -60,6 +59,7 @@ class SessionFileTest {
                 "3.5E+14",
                 ",x",
                 "a\u200Bb",
+                "```",
                 "a,\"x,y\"",
                 "a,x,0",
                 "a,x,1,3.600",

@@ -15,7 +15,6 @@ import io.covey.it.Waiting;
 import io.covey.it.Wire;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -165,7 +164,7 @@ class ClusterAdministrationTest {
         for (int i = 0; i < 100_000; i++) {
             lines.append("device-").append(i).append(':').append(hash).append("\r\n");
         }
-        Path file = Files.writeString(directory.resolve("devices"), lines, StandardCharsets.UTF_16);
+        Path file = Files.writeString(directory.resolve("devices"), lines);
 
         assertThat(covey(0, "users", "import", file.toString())).contains("imported 100000 users");
 

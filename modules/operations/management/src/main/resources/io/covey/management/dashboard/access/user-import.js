@@ -8,21 +8,20 @@ import {Choice} from '../common/controls.js';
 
 const TIMEOUT_MILLIS = 120_000;
 const ALGORITHMS = ['plain', 'pbkdf2-sha1', 'pbkdf2-sha256', 'pbkdf2-sha512'];
-const ENCODINGS = ['windows-1252', 'windows-1250', 'windows-1251', 'GBK', 'Big5', 'Shift_JIS', 'EUC-KR', 'macintosh'];
+const ENCODINGS = ['UTF-8', 'UTF-16LE', 'UTF-16BE', 'windows-1252', 'windows-1250', 'windows-1251', 'GBK', 'Big5', 'Shift_JIS',
+  'EUC-KR', 'macintosh'];
 
 /**
  * @param {Uint8Array} bytes
- * @param {string} encoding empty for UTF-8 or UTF-16
+ * @param {string} encoding
  */
 function decode(bytes, encoding) {
-  const littleEndian = bytes[0] === 0xFF || bytes[1] === 0;
-  const bigEndian = bytes[0] === 0xFE || bytes[0] === 0;
-  const unicode = littleEndian ? 'utf-16le' : bigEndian ? 'utf-16be' : 'utf-8';
-  try {
-    return new TextDecoder(encoding || unicode, {fatal: true}).decode(bytes);
-  } catch (cause) {
-    throw new Error(String(t('users.wrongEncoding')), {cause});
+  const text = new TextDecoder(encoding).decode(bytes); // invalid bytes become U+FFFD
+  const line = 1 + text.split(/\r\n?|\n/).findIndex((each) => each.includes('\uFFFD') || each.includes('\0'));
+  if (line > 0) {
+    throw new Error(String(t('users.wrongEncoding', {line, encoding})));
   }
+  return text;
 }
 
 /** @type {Record<string, unknown>} */
@@ -63,7 +62,7 @@ export function ImportUsers({done}) {
   return html`<${Change} text=${t('users.importUsers')} confirm=${t('users.importConfirm')} kind="" send=${send} review=${review} outcome=${outcome} done=${done}>
     <${Field} label=${t('users.importFile')} hint=${t('users.importHint')}><input name="file" type="file" required /><//>
     <${Field} label=${t('users.encoding')}><select name="encoding">
-      <option value="">UTF-8 / UTF-16</option>${ENCODINGS.map((name) => html`<option>${name}</option>`)}</select><//>
+      ${ENCODINGS.map((name) => html`<option>${name}</option>`)}</select><//>
     <${Choice} label=${t('users.hashAlgorithm')} value=${hashAlgorithm} set=${setAlgorithm}
       options=${[['auto', t('users.hashDetected')], ...ALGORITHMS.map((name) => [name, name])]} />
     ${hashAlgorithm.startsWith('pbkdf2') && html`<${Field} label=${t('users.iterations')}>

@@ -606,7 +606,7 @@ const messages = {
   'users.rulesHint': 'One rule per line. They precede the rules for all clients. With a rule or a role, a user may do only what a rule allows.',
   'users.showing': 'Showing {n} of {all}.',
   'users.withoutPassword': 'No password: the user has a certificate or a JWT',
-  'users.wrongEncoding': 'The file is not text in this encoding. Choose its encoding, which for Excel is often windows-1252, or save it as CSV UTF-8.',
+  'users.wrongEncoding': 'Line {line} is not {encoding} text. Choose the encoding of the file, which for Excel is often windows-1252, or save it as CSV UTF-8.',
   'users.attributes': 'Attributes',
   'users.attributesHint': 'One name=value per line. ACL rules and SQL rules can read them.',
   'users.prune': 'Delete the stored users and roles that the file lacks',
