@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /**
  * The way in which a node fails to complete its work. An earlier constant explains the later ones. The ordinal is the
- * wire value.
+ * wire value, so a new cause goes directly before {@link #UNKNOWN}.
  */
 public enum Degradation {
     DISK_STALLED("its disk operations are very slow or hang", "Check or replace its volume"),
@@ -19,7 +19,9 @@ public enum Degradation {
     EVENT_BUS_BLOCKED(
             "its event bus connections fail", "Allow cluster.event-bus-port between these nodes in both directions"),
     SLOW_RESPONSES("its responses are delayed", "Check its network for packet loss, and its host for pauses"),
-    NO_LEASE("it owns partitions but has no lease", "Check its log, and restart it");
+    NO_LEASE("it owns partitions but has no lease", "Check its log, and restart it"),
+    /** A cause that only a newer release knows. It is treated like overload, for which exclusion is the most cautious. */
+    UNKNOWN("a newer release reports a fault that this one does not know", "Run covey status on an upgraded node");
 
     private final String description;
     private final String remedy;
@@ -31,7 +33,7 @@ public enum Degradation {
 
     /** Returns whether overload alone can cause this, so that an exclusion might only move the problem. */
     public boolean mayBeOverload() {
-        return this == CPU_STARVED || this == SLOW_RESPONSES;
+        return this == CPU_STARVED || this == SLOW_RESPONSES || this == UNKNOWN;
     }
 
     /** Returns the value for metric labels and the REST API. */

@@ -113,7 +113,7 @@ public final class ExclusionProtocol {
                 notice = probe.notice();
                 noticeMillis = nowMillis;
             }
-            return new HealthProbe(view.self(), probe.from(), probe.route(), probe.sentMillis(), null, ownReport());
+            return new HealthProbe(view.self(), probe.from(), probe.routeCode(), probe.sentMillis(), null, ownReport());
         }
         ProbedPeer peer = peers.get(probe.from());
         if (peer != null) {
@@ -182,7 +182,7 @@ public final class ExclusionProtocol {
             host.expel(peer);
         }
         for (Route route : Route.values()) {
-            host.send(new HealthProbe(view.self(), peer, route, nowMillis, due, null));
+            host.send(new HealthProbe(view.self(), peer, route.ordinal(), nowMillis, due, null));
         }
     }
 

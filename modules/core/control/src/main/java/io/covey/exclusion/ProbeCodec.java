@@ -10,14 +10,20 @@ import java.util.UUID;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes a {@link HealthProbe}. A reader ignores trailing bytes and unknown flags, which later releases may add. */
+/**
+ * Encodes a {@link HealthProbe}. A later release may add flags, routes, causes, and fields at the end of the probe. This
+ * reader ignores those flags and fields, and reads such a cause as {@link Degradation#UNKNOWN}.
+ */
 public final class ProbeCodec {
+    /** Not the ordinal of {@link Degradation#UNKNOWN}, which a newer release would read as its next cause. */
+    private static final int UNKNOWN_CAUSE = 0xFF;
+
     private ProbeCodec() {}
 
     public static ByteWriter write(HealthProbe probe, ByteWriter out) {
         writeId(out, probe.from());
         writeId(out, probe.to());
-        out.u8(probe.route().ordinal()).i64(probe.sentMillis());
+        out.u8(probe.routeCode()).i64(probe.sentMillis());
         writeOptional(out, probe.notice(), ProbeCodec::writeExclusion);
         writeOptional(out, probe.report(), ProbeCodec::writeReport);
         return out;
@@ -27,7 +33,7 @@ public final class ProbeCodec {
         return new HealthProbe(
                 readId(in),
                 readId(in),
-                HealthProbe.Route.values()[in.u8()],
+                in.u8(),
                 in.i64(),
                 in.bool() ? readExclusion(in) : null,
                 in.bool() ? readReport(in) : null);
@@ -97,11 +103,11 @@ public final class ProbeCodec {
     }
 
     private static void writeCause(ByteWriter out, Degradation cause) {
-        out.u8(cause.ordinal());
+        out.u8(cause == Degradation.UNKNOWN ? UNKNOWN_CAUSE : cause.ordinal());
     }
 
     private static Degradation readCause(ByteReader in) {
-        return Degradation.values()[in.u8()];
+        return Degradation.values()[Math.min(in.u8(), Degradation.UNKNOWN.ordinal())];
     }
 
     private static void writeId(ByteWriter out, UUID id) {

@@ -52,7 +52,7 @@ final class ProbedPeer {
     }
 
     void responded(HealthProbe response, long nowMillis) {
-        RoundTrips route = response.route() == Route.CLUSTER_PORT ? port : bus;
+        RoundTrips route = response.uses(Route.CLUSTER_PORT) ? port : bus;
         long millis = nowMillis - response.sentMillis();
         fastestMillis = Math.min(fastestMillis, millis);
         route.heardMillis = nowMillis;

@@ -4,10 +4,13 @@ import static io.covey.exclusion.ProbingCluster.LOST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.exclusion.HealthProbe.Route;
+import io.covey.exclusion.HealthReport.Complaint;
 import io.covey.exclusion.Suspect.Obstacle;
 import io.covey.exclusion.Vitals.Flag;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -22,7 +25,7 @@ class ExclusionProtocolTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "UNKNOWN")
     void anyVictimIsExcludedInTimeAndStaysOutUntilItIsHealthy(Degradation cause) {
         for (int seed = 0; seed < 16; seed++) {
             cluster = new ProbingCluster(seed % 2 == 0 ? 3 : 5, seed);
@@ -40,6 +43,41 @@ class ExclusionProtocolTest {
                     .hasSameSizeAs(cluster.nodes)
                     .allMatch(each -> each.status.equals(ExclusionStatus.HEALTHY));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anUnknownCauseExcludesANodeUnlessTheOthersAreSaturated(boolean saturated) {
+        cluster.onWire = ExclusionProtocolTest::withUnknownCauses;
+        if (saturated) {
+            node(0).flags.add(Flag.SATURATED);
+        }
+        degrade(2, Degradation.THREAD_BLOCKED);
+        cluster.run(30);
+
+        assertThat(cluster.exclusions).isEqualTo(saturated ? List.of() : List.of("n2 unknown"));
+        heal();
+        cluster.run(12);
+        assertThat(cluster.members).hasSize(3).allMatch(each -> each.status.equals(ExclusionStatus.HEALTHY));
+    }
+
+    private static HealthProbe withUnknownCauses(HealthProbe probe) {
+        HealthReport report = probe.report();
+        if (report == null) {
+            return probe;
+        }
+        List<Complaint> complaints = report.complaints().stream()
+                .map(each -> new Complaint(each.by(), each.about(), Degradation.UNKNOWN, each.persistent()))
+                .toList();
+        HealthReport changed = new HealthReport(report.vitals(), complaints, report.vote(), report.exclusions());
+        return new HealthProbe(probe.from(), probe.to(), probe.routeCode(), probe.sentMillis(), null, changed);
+    }
+
+    @Test
+    void theResponseRepeatsAnUnknownRoute() {
+        assertThat(node(1).protocol.receive(new HealthProbe(new UUID(0, 0), new UUID(0, 1), 200, 0, null, null), 0))
+                .extracting(HealthProbe::routeCode)
+                .isEqualTo(200);
     }
 
     private void degrade(int victim, Degradation cause) {
@@ -109,7 +147,7 @@ class ExclusionProtocolTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "UNKNOWN")
     void shortFaultsExcludeNobody(Degradation cause) {
         for (int i = 0; i < 10; i++) {
             degrade(1, cause);
@@ -253,7 +291,7 @@ class ExclusionProtocolTest {
                 if (random.nextInt(5) == 0) {
                     degrade(
                             random.nextInt(cluster.nodes.size()),
-                            Degradation.values()[random.nextInt(Degradation.values().length)]);
+                            Degradation.values()[random.nextInt(Degradation.UNKNOWN.ordinal())]);
                 }
                 cluster.run(1);
                 assertThat(cluster.readmissions)

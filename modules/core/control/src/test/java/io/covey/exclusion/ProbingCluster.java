@@ -14,6 +14,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /** Runs the protocol on several nodes in virtual time, with a member list that follows their decisions. */
@@ -33,6 +34,7 @@ final class ProbingCluster {
     final Set<String> readmissions = new LinkedHashSet<>();
     final Random random;
     Network network = (from, to, route) -> 0;
+    UnaryOperator<HealthProbe> onWire = probe -> probe;
 
     private final TreeMap<Long, List<Runnable>> events = new TreeMap<>();
     private long now;
@@ -60,6 +62,7 @@ final class ProbingCluster {
 
     final class TestNode implements ExclusionProtocol.Host {
         final Set<Flag> flags = EnumSet.of(Flag.VOTER, Flag.BUS_READY);
+        final ExclusionProtocol protocol;
         final BitSet complete = new BitSet();
         Degradation fault;
         long diskMillis;
@@ -71,7 +74,6 @@ final class ProbingCluster {
         ExclusionStatus status = ExclusionStatus.HEALTHY;
 
         private final int index;
-        private final ExclusionProtocol protocol;
         private UUID id;
         private long resumeMillis;
 
@@ -135,8 +137,9 @@ final class ProbingCluster {
         @Override
         public void send(HealthProbe probe) {
             TestNode target = nodes.get((int) probe.to().getLeastSignificantBits());
-            byte[] bytes = ProbeCodec.write(probe, new ByteWriter(64)).toByteArray();
-            target.runAfter(1 + network.delayMillis(index, target.index, probe.route()), () -> {
+            byte[] bytes =
+                    ProbeCodec.write(onWire.apply(probe), new ByteWriter(64)).toByteArray();
+            target.runAfter(1 + network.delayMillis(index, target.index, Route.values()[probe.routeCode()]), () -> {
                 HealthProbe response = target.protocol.receive(ProbeCodec.read(new ByteReader(bytes)), now);
                 if (response != null && !target.killed) {
                     target.send(response);

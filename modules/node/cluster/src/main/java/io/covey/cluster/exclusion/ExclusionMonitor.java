@@ -220,7 +220,7 @@ public final class ExclusionMonitor {
             if (target == null) {
                 return;
             }
-            if (request.route() == Route.EVENT_BUS && open != null && open.reaches(target.member)) {
+            if (request.uses(Route.EVENT_BUS) && open != null && open.reaches(target.member)) {
                 open.send(target.member, encode(request));
             } else {
                 grid.fence().send(target.member, encode(request));

@@ -118,7 +118,7 @@ final class SimulatedExclusion {
         public void send(HealthProbe probe) {
             GridMember target = grid.known(probe.to().getLeastSignificantBits());
             Participant receiver = Objects.requireNonNull(byHost.get(target.process.host()));
-            boolean isStream = probe.route() == HealthProbe.Route.CLUSTER_PORT;
+            boolean isStream = probe.uses(HealthProbe.Route.CLUSTER_PORT);
             network.probe(member.process.host(), target.process.host(), isStream, target.process, () -> {
                 HealthProbe response = receiver.protocol.receive(probe, events.nowMillis());
                 if (response != null) {

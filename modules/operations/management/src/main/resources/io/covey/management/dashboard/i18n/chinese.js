@@ -1123,6 +1123,7 @@ const messages = {
   'cause.health_event_bus_blocked': '事件总线连接失败',
   'cause.health_slow_responses': '响应延迟',
   'cause.health_no_lease': '拥有分区但没有租约',
+  'cause.health_unknown': '较新版本报告了当前版本无法识别的故障',
   'cause.health_storage_full': '磁盘已满或达到 storage.max-size，所有节点都会拒绝 QoS 1 和 2 消息',
   'cause.health_clients_stalled': '客户端请求长时间未完成',
   'cause.health_log_blocked': '日志输出被阻塞',

@@ -1124,6 +1124,7 @@ const messages = {
   'cause.health_event_bus_blocked': 'its event bus connections fail',
   'cause.health_slow_responses': 'its responses are delayed',
   'cause.health_no_lease': 'it owns partitions but has no lease',
+  'cause.health_unknown': 'a newer release reports a fault that this one does not know',
   'cause.health_storage_full': 'its disk is full or at storage.max-size, so all nodes reject QoS 1 and 2 messages',
   'cause.health_clients_stalled': 'client requests have been pending for a long time',
   'cause.health_log_blocked': 'its log output is blocked',
