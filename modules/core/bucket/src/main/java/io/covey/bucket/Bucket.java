@@ -27,6 +27,7 @@ import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.MemoryShare;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.UnknownFormatException;
+import io.covey.bucket.numbering.TimeScale;
 import io.covey.bucket.retained.AdminRecordIndex;
 import io.covey.bucket.session.SessionTable;
 import io.covey.bucket.spill.SpillPlanner;
@@ -54,12 +55,6 @@ public final class Bucket {
 
     /** A subscription, retained or delayed message takes this much more heap than snapshot, and a session twice that. */
     private static final int HEAP_ONLY_BYTES = 208;
-
-    /**
-     * Exceeds the average rate of every counter that {@link #copyAfterLoss} advances. A much larger value would overflow
-     * where a change of the partition count multiplies the epochs.
-     */
-    private static final int NUMBERS_PER_MILLISECOND = 16;
 
     /** Exceeds the epochs that the lost batches of a partition can have assigned. */
     private static final long EPOCH_SKIP_MIN = 1L << 36;
@@ -513,7 +508,7 @@ public final class Bucket {
     public Bucket copyAfterLoss(long nowMillis) {
         ByteWriter out = serialize();
         Bucket copy = restore(new ByteReader(out.array(), 0, out.size()), limits);
-        long unused = Math.max(nowMillis, timeMillis() + 1) * NUMBERS_PER_MILLISECOND;
+        long unused = TimeScale.EPOCH.numberAt(Math.max(nowMillis, timeMillis() + 1));
         SessionTable sessions = copy.state.sessions();
         // A change of the partition count may have multiplied the epochs beyond the time.
         sessions.skipEpochsTo(Math.max(unused, sessions.lastEpoch() + EPOCH_SKIP_MIN));

@@ -34,6 +34,8 @@ import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.move.QueueMoves;
+import io.covey.bucket.numbering.Issuer;
+import io.covey.bucket.numbering.TimeScale;
 import io.covey.bucket.outbox.Outbox;
 import io.covey.bucket.publish.MessageQueues;
 import io.covey.bucket.publish.ReceiptReaders;
@@ -164,7 +166,7 @@ public final class BucketState {
      * elapsed milliseconds, which keeps them short: every session stores two.
      */
     void skipNumbers(long nowMillis) {
-        outbox.skipNumbersTo(DeduplicationId.timedNumber(nowMillis));
+        outbox.skipNumbersTo(TimeScale.PUBLISH.numberAt(nowMillis));
         if (timeMillis > 0) {
             sessions.skipEpochsTo(sessions.lastEpoch() + nowMillis - timeMillis);
         }
@@ -188,9 +190,10 @@ public final class BucketState {
     /** With a full queue, an event that pushes out a message and thereby raises the next event would empty the queue. */
     private void setOrigin(@Nullable DeduplicationId origin) {
         if (origin != null) {
-            events.mute(DeduplicationId.mayStemFromEvent(origin));
-            memoryAccount.setAppendsReceipt(DeduplicationId.isOfReceipt(origin));
-            memoryAccount.setFromOutbox(origin.isOfOutbox());
+            Issuer issuer = DeduplicationId.issuerOf(origin);
+            events.mute(issuer.mayStemFromEvent());
+            memoryAccount.setAppendsReceipt(issuer == Issuer.RECEIPT);
+            memoryAccount.setFromOutbox(issuer.isOutbox());
         }
     }
 

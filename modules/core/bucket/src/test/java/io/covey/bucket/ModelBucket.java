@@ -10,6 +10,7 @@ import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.Will;
+import io.covey.bucket.numbering.TimeScale;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
@@ -142,7 +143,7 @@ public final class ModelBucket {
     public void begin(long timeMillis) {
         now = Math.max(now, timeMillis);
         if (skippedTo == 0) {
-            skippedTo = DeduplicationId.timedNumber(now);
+            skippedTo = TimeScale.PUBLISH.numberAt(now);
             lastOutboxNumber = skippedTo;
         }
         created = new ArrayList<>();

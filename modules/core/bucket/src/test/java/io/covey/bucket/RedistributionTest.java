@@ -7,6 +7,7 @@ import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.OutboxEntry;
+import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.protocol.Message;
@@ -51,6 +52,37 @@ class RedistributionTest {
         assertThat(TestBucket.texts(
                         after.ofClient("subscriber").connect("subscriber").entries()))
                 .containsExactly("old", "new");
+    }
+
+    /** The backup copied the publisher's session while its publish was unfinished, and the queue after it had finished. */
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5})
+    void clientIdWithTheSuffixOfARejectionDoesNotCauseADuplicate(int count) {
+        offline("subscriber", TestBucket.NEVER_EXPIRES);
+        TestBucket queue = before.ofClient("subscriber");
+        Message message = queue.message("t", "first", QoS.EXACTLY_ONCE);
+        DeduplicationId id = receiveQos2(before);
+        queue.run(new Command.Append(message, "p", id));
+        queue.run(new Command.AdvanceWatermark(id.source(), id.incarnation(), id.number() + 1));
+        queue.run(new Command.Append(
+                queue.message("t", "other", QoS.EXACTLY_ONCE),
+                "p!",
+                DeduplicationId.ofClient("p!", id.incarnation() + 1, id.number() + 1, id.number() + 1)));
+
+        PartitionedBuckets after = before.restore(count);
+        after.ofClient("subscriber").run(new Command.Append(message, "p", receiveQos2(after)));
+
+        assertThat(TestBucket.texts(
+                        after.ofClient("subscriber").connect("subscriber").entries()))
+                .containsExactly("first", "other");
+    }
+
+    private static DeduplicationId receiveQos2(PartitionedBuckets cluster) {
+        TestBucket bucket = cluster.ofClient("p");
+        var session = bucket.connect("p");
+        Result.Qos2Received received =
+                (Result.Qos2Received) bucket.run(new Command.ReceiveQos2("p", session.epoch(), 1));
+        return DeduplicationId.ofClient("p", session.incarnation(), received.number(), received.floor());
     }
 
     @Test

@@ -12,7 +12,6 @@ import io.covey.bucket.batch.RouteDelta;
 import io.covey.bucket.batch.Spill;
 import io.covey.bucket.chunk.QueuePart;
 import io.covey.bucket.command.Command;
-import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.OutboxEntry;
@@ -22,6 +21,7 @@ import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.Will;
+import io.covey.bucket.numbering.TimeScale;
 import io.covey.bucket.spill.SpillPlanner;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -111,7 +111,7 @@ public final class TestBucket {
 
     /** Returns the n-th outbox or QoS 2 number of a bucket that began at {@link #START_MILLIS} in the newest format. */
     public static long number(int n) {
-        return DeduplicationId.timedNumber(START_MILLIS) + n;
+        return TimeScale.PUBLISH.numberAt(START_MILLIS) + n;
     }
 
     public ApplyContext applyContext() {

@@ -7,6 +7,7 @@ import io.covey.bucket.command.GroupDeadLetter;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.numbering.Issuer;
 import io.covey.protocol.Message;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -33,7 +34,7 @@ final class GroupReplay extends SinkQueueReplay {
 
     @Override
     public void opened(long incarnation, long epoch) {
-        source = "q:" + listing().id() + "/" + listing().token() + "/" + incarnation;
+        source = Issuer.QUEUE.source(listing().id() + "/" + listing().token() + "/" + incarnation);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.covey.broker.sink.SinkPort;
 import io.covey.broker.sink.SinkQueueReader;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.numbering.Issuer;
 import io.covey.protocol.Message;
 import java.util.ArrayDeque;
 import java.util.Iterator;
@@ -98,7 +99,7 @@ final class QueueEntries implements Iterable<QueueEntries.Entry> {
             port.append(
                     converted.queue(),
                     converted.messages(),
-                    new DeduplicationId("q:" + source, 0, entry.position(), floor),
+                    new DeduplicationId(Issuer.QUEUE.source(source), 0, entry.position(), floor),
                     rejected -> copy.confirmed(index, rejected, callback));
         }
     }

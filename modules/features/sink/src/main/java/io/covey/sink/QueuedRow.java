@@ -1,6 +1,7 @@
 package io.covey.sink;
 
 import io.covey.broker.publish.SinkInput;
+import io.covey.bucket.numbering.TimeScale;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
@@ -24,15 +25,13 @@ record QueuedRow(SinkRecord record, List<String> republishedBy, long expiresAtMi
     /** The version of a row whose source expires. */
     private static final int EXPIRING_VERSION = 2;
 
-    private static final int TIME_SHIFT = 16;
-
     /**
      * Returns the position of an entry. Both arguments are replicated and never decrease within a queue. The time keeps
      * positions growing even if the queue is rolled back, by a power failure or a volume snapshot, and reuses sequences:
      * a target that skips committed positions would otherwise skip new messages.
      */
     static long position(long millis, long sequence) {
-        return (millis << TIME_SHIFT) + sequence;
+        return TimeScale.POSITION.numberAt(millis) + sequence;
     }
 
     static Message encode(RuleInput source, List<String> republishedBy, long expiresAtMillis, Row row) {

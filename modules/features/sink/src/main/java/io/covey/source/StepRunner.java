@@ -4,6 +4,8 @@ import io.covey.broker.publish.SinkInput;
 import io.covey.broker.sink.SinkPort;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.numbering.Derivation;
+import io.covey.bucket.numbering.Issuer;
 import io.covey.control.EventLoop;
 import io.covey.protocol.Message;
 import io.covey.protocol.pacing.Backoff;
@@ -72,9 +74,9 @@ final class StepRunner {
         this.listener = listener;
         this.replays = replays;
         this.maxAttempts = replays ? 1 : settings.policy.maxAttempts();
-        this.issuer = DeduplicationId.SOURCE_PREFIX + numbering;
+        this.issuer = Issuer.KAFKA.source(numbering);
         // A sink may have made the record of a client event, so its loss must not raise another one.
-        this.sinkRecordIssuer = DeduplicationId.REPUBLISH_PREFIX + issuer;
+        this.sinkRecordIssuer = Issuer.REPUBLISHED_KAFKA.source(numbering);
     }
 
     /**
@@ -271,7 +273,7 @@ final class StepRunner {
         port.append(
                 SourceLetters.queueOf(settings.name),
                 List.of(SourceLetters.encode(step)),
-                new DeduplicationId(issuer + "/dead-letters", incarnation, step.number(), floor),
+                new DeduplicationId(Derivation.DEAD_LETTER.of(issuer), incarnation, step.number(), floor),
                 rejection -> appended(step, rejection));
     }
 

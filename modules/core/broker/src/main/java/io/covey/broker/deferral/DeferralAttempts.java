@@ -12,6 +12,7 @@ import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.numbering.Derivation;
 import io.covey.bucket.tenant.DeferralFence;
 import io.covey.bucket.tenant.DeferralPath;
 import io.covey.bucket.tenant.SharedBacklog;
@@ -222,7 +223,7 @@ final class DeferralAttempts {
             // A sink in the same bucket may already have recorded the publication's own id.
             sinks.append(
                     new Command.AppendToSinks.Row(SharedBacklog.deferredQueue(tenant), entry),
-                    origin == null ? null : DeduplicationId.Deferral.QUEUED.of(origin),
+                    origin == null ? null : origin.derive(Derivation.QUEUED_AS_DEFERRED),
                     rejection -> {
                         tenantOf(publication).countDeferral(-1);
                         publication.confirmed(rejection);

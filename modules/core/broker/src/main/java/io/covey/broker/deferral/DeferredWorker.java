@@ -5,6 +5,8 @@ import io.covey.broker.sink.SinkQueueReader;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.numbering.Issuer;
+import io.covey.bucket.numbering.TimeScale;
 import io.covey.protocol.Message;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -22,8 +24,6 @@ final class DeferredWorker implements SinkQueueReader.Listener, SinkPort.Republi
     private static final long FIRST_TICK_BYTES = 32 << 10;
     /** Publishers bypass the queue once it is closed. Until then, a new rejection finds the worker running. */
     private static final int IDLE_TICKS = 15;
-    /** The time in an id keeps ids growing if the queue is created again. */
-    private static final int TIME_SHIFT = 16;
 
     private final SinkPort port;
     private final String issuer;
@@ -41,7 +41,7 @@ final class DeferredWorker implements SinkQueueReader.Listener, SinkPort.Republi
 
     DeferredWorker(SinkPort port, Result.SinkQueueList.Queue queue) {
         this.port = port;
-        this.issuer = DeduplicationId.REPUBLISH_PREFIX + queue.id() + "/" + queue.token();
+        this.issuer = Issuer.REPUBLISH.source(queue.id() + "/" + queue.token());
         this.reader = port.open(queue, WINDOW, this);
     }
 
@@ -74,7 +74,9 @@ final class DeferredWorker implements SinkQueueReader.Listener, SinkPort.Republi
     public void received(long sequence, Message message) {
         idleTicks = 0;
         entries.add(new Entry(
-                sequence, (message.publishedAtMillis() << TIME_SHIFT) + sequence, DeferredMessage.decode(message)));
+                sequence,
+                TimeScale.POSITION.numberAt(message.publishedAtMillis()) + sequence,
+                DeferredMessage.decode(message)));
         if (entries.size() == 1) {
             port.loop().atEndOfTurn(this::publish);
         }

@@ -19,6 +19,7 @@ import io.covey.bucket.model.DropReport.Cause;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.bucket.model.event.TrackedMessage;
+import io.covey.bucket.numbering.Derivation;
 import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
@@ -84,7 +85,7 @@ public final class DelayedPublisher {
     private void reportDenial(Message message, DeduplicationId origin, Runnable done) {
         DeliveryOutcome outcome = new DeliveryOutcome(TrackedMessage.of(message), "", Cause.DELAYED_DENIED.reason());
         lanes.lane(lanes.partitionOfTopic(message.topic()))
-                .submit(new EventCommand.ReportOutcome("", outcome, origin.loss()), true, result -> {
+                .submit(new EventCommand.ReportOutcome("", outcome, origin.derive(Derivation.LOSS)), true, result -> {
                     if (result instanceof Result.QuotaExceeded) {
                         context.loop().schedule(OUTCOME_RETRY_MICROS, () -> {
                             if (context.status().mayServe()) {

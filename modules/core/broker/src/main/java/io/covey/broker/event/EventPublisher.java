@@ -16,6 +16,7 @@ import io.covey.bucket.model.SharedStrategy;
 import io.covey.bucket.model.event.ClientDetails;
 import io.covey.bucket.model.event.ClientEvent;
 import io.covey.bucket.model.event.DeliveryOutcome;
+import io.covey.bucket.numbering.Issuer;
 import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
@@ -132,7 +133,7 @@ public final class EventPublisher extends InternalPublisher {
     /** Retries only receipts [one outcome]. Otherwise one full queue would withhold the events from all receivers. */
     @Override
     protected boolean retries(Publication publication, QuotaReason rejection) {
-        return DeduplicationId.isOfReceipt(publication.origin());
+        return DeduplicationId.issuerOf(publication.origin()) == Issuer.RECEIPT;
     }
 
     @Override
@@ -172,7 +173,7 @@ public final class EventPublisher extends InternalPublisher {
 
     @Override
     public boolean waitsForFullSink(Publication publication) {
-        return DeduplicationId.isOfReceipt(publication.origin());
+        return DeduplicationId.issuerOf(publication.origin()) == Issuer.RECEIPT;
     }
 
     @Override

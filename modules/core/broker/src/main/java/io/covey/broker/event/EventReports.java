@@ -195,7 +195,7 @@ public final class EventReports {
         if (!wants(EventKind.DROPPED)
                 || drop.count() == 0
                 || EventTopics.isEvent(drop.topic())
-                || DeduplicationId.mayStemFromEvent(local.deliveringOrigin())) {
+                || DeduplicationId.issuerOf(local.deliveringOrigin()).mayStemFromEvent()) {
             return;
         }
         if (drops.isEmpty()) {

@@ -3,7 +3,8 @@ package io.covey.broker.publish;
 import io.covey.broker.lane.Lanes;
 import io.covey.broker.runtime.TimerWheel;
 import io.covey.bucket.command.Command;
-import io.covey.bucket.command.DeduplicationId;
+import io.covey.bucket.numbering.Derivation;
+import io.covey.bucket.numbering.Issuer;
 import java.util.List;
 import java.util.Objects;
 
@@ -24,12 +25,12 @@ final class DeduplicationWatermarks {
     private final long[] highest;
 
     private long floor;
-    private List<DeduplicationId.Deferral> deferrals = List.of();
+    private List<Derivation> deferrals = List.of();
 
     DeduplicationWatermarks(Lanes lanes, TimerWheel wheel, String clientId, long incarnation) {
         this.lanes = lanes;
         this.wheel = wheel;
-        this.source = DeduplicationId.ofClient(clientId, incarnation, 1, 1).source();
+        this.source = Issuer.CLIENT.source(clientId);
         this.incarnation = incarnation;
         this.highest = new long[lanes.count()];
     }
@@ -45,7 +46,7 @@ final class DeduplicationWatermarks {
             sent(number, lanes.partitionOfTopic(topic));
         }
         if (publication.isDeferrable() && deferrals.isEmpty()) {
-            deferrals = List.of(DeduplicationId.Deferral.values()); // buckets also record its path
+            deferrals = Derivation.DEFERRALS; // buckets also record its path
         }
     }
 

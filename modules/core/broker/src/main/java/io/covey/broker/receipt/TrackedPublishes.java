@@ -15,6 +15,7 @@ import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.bucket.model.event.TrackedMessage;
+import io.covey.bucket.numbering.Derivation;
 import io.covey.connection.publish.DelayedTopic;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.control.EventLoop;
@@ -170,7 +171,7 @@ public final class TrackedPublishes implements PublishFeatures.Receipts {
             }
             reportedRejection = true;
             publication.addStep();
-            report(DropReport.Cause.of(rejection).reason(), origin.loss());
+            report(DropReport.Cause.of(rejection).reason(), origin.derive(Derivation.LOSS));
             return true;
         }
 

@@ -12,6 +12,7 @@ import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.SharedStrategy;
+import io.covey.bucket.numbering.Derivation;
 import io.covey.connection.delivery.OutboundDeliveries;
 import io.covey.control.EventLoop;
 import io.covey.protocol.Delivery;
@@ -264,8 +265,7 @@ public final class SharedFanOut {
     }
 
     private static DeduplicationId ofGroup(DeduplicationId origin, String filter) {
-        return new DeduplicationId(
-                origin.source() + '\n' + filter, origin.incarnation(), origin.number(), origin.floor());
+        return origin.withSource(Derivation.forGroup(origin.source(), filter));
     }
 
     private boolean delivered(Forwarded passed, Requirement required) {

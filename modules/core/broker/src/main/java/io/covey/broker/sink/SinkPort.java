@@ -16,6 +16,7 @@ import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.numbering.Issuer;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeState;
 import io.covey.protocol.Message;
@@ -163,7 +164,7 @@ public final class SinkPort {
      * @param messages at least one, in ascending order of position
      */
     public void republish(String source, List<Republished> messages, RepublishCallback callback) {
-        String issuer = DeduplicationId.REPUBLISH_PREFIX + source;
+        String issuer = Issuer.REPUBLISH.source(source);
         long floor = messages.get(0).position();
         List<Numbered> numbered = messages.stream()
                 .map(each -> new Numbered(new DeduplicationId(issuer, 0, each.position(), floor), each.input()))

@@ -1,6 +1,8 @@
 package io.covey.bucket.command;
 
-import io.covey.bucket.tenant.SharedBacklog;
+import io.covey.bucket.numbering.Derivation;
+import io.covey.bucket.numbering.Issuer;
+import io.covey.bucket.numbering.TimeScale;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import org.jspecify.annotations.Nullable;
@@ -9,72 +11,17 @@ import org.jspecify.annotations.Nullable;
  * The deduplication id of a publish. A bucket uses it to detect a duplicate in another batch, even one from another
  * node.
  *
- * @param source the issuer of the number: {@code c:} and the client id of a persistent session, or {@code o:} and the
- *     partition of an outbox
+ * @param source the {@link Issuer} of the number and its name, possibly with the affix of a {@link Derivation}
  * @param incarnation the session's incarnation, since a new session may restart at 1; 0 for an outbox
  * @param number the publish's sequence number, which grows with gaps
  * @param floor the low watermark: the lowest unfinished number. No publish below it will be retried
  */
 public record DeduplicationId(String source, long incarnation, long number, long floor) {
-    /** The same publish may also arrive as a {@link Command.Append}, so sinks deduplicate under another source. */
-    public static final String SINK_PREFIX = "s";
+    private static final String LOCK_SOURCE = Issuer.LOCK.source("");
 
-    /** The prefix of the source of a republish sink's messages. */
-    public static final String REPUBLISH_PREFIX = "r:";
-
-    /** The prefix of the source of messages that were read from Kafka. */
-    public static final String SOURCE_PREFIX = "k:";
-
-    public static final String EVENT_PREFIX = "e:";
-
-    /** See {@link #rejection}. */
-    public static final String REJECTION_SUFFIX = "!";
-
-    /** Exceeds every outbox and QoS 2 number that a bucket assigns without {@link #timedNumber}. */
-    private static final long TIMED_NUMBER_MIN = 1L << 48;
-
-    /**
-     * Exceeds the average rate at which one partition assigns numbers. A much larger value would overflow where a number
-     * is multiplied by the partition count, or by the size of a page of events.
-     */
-    private static final int NUMBERS_PER_MILLISECOND = 256;
-
-    private static final String CLIENT_PREFIX = "c:";
-    private static final String LOCK_SOURCE = "a:";
-    private static final String RECEIPT_PREFIX = EVENT_PREFIX + "r";
-
-    private static final String DEFERRED_PREFIX = REPUBLISH_PREFIX + SharedBacklog.DEFERRED_PREFIX;
-
-    /** What a bucket records about a publish that may be deferred, each under its own source. */
-    public enum Deferral {
-        CHOSEN_DIRECT("d="),
-        CHOSEN_DEFERRED("d>"),
-        REJECTED("d-"),
-        QUEUED("d+");
-
-        private final String prefix;
-
-        Deferral(String prefix) {
-            this.prefix = prefix;
-        }
-
-        public String of(String source) {
-            return prefix + source;
-        }
-
-        public DeduplicationId of(DeduplicationId id) {
-            return new DeduplicationId(of(id.source), id.incarnation, id.number, id.floor);
-        }
-    }
-
-    /** Returns a number above all that a partition has assigned before this cluster time. Replay depends on the value. */
-    public static long timedNumber(long nowMillis) {
-        return TIMED_NUMBER_MIN + nowMillis * NUMBERS_PER_MILLISECOND;
-    }
-
-    /** Returns whether an outbox or QoS 2 number continues from a {@link #timedNumber}. */
+    /** Returns whether an outbox or QoS 2 number is on the scale {@link TimeScale#PUBLISH}. */
     public static boolean isTimed(long number) {
-        return number >= TIMED_NUMBER_MIN;
+        return number >= TimeScale.PUBLISH.numberAt(0);
     }
 
     /**
@@ -93,21 +40,21 @@ public record DeduplicationId(String source, long incarnation, long number, long
         if (!isTimed(number)) {
             return false;
         }
-        int at = source.startsWith(SINK_PREFIX) ? SINK_PREFIX.length() : 0;
-        for (Deferral deferral : Deferral.values()) {
-            at += source.startsWith(deferral.prefix, at) ? deferral.prefix.length() : 0;
+        int at = Derivation.SINK.skip(source, 0);
+        for (int i = 0; i < Derivation.DEFERRALS.size(); i++) {
+            at = Derivation.DEFERRALS.get(i).skip(source, at);
         }
-        return source.startsWith(CLIENT_PREFIX, at);
+        return Issuer.at(source, at) == Issuer.CLIENT;
     }
 
     /** Returns the origin of a QoS 2 publish of a persistent session. */
     public static DeduplicationId ofClient(String clientId, long incarnation, long number, long floor) {
-        return new DeduplicationId(CLIENT_PREFIX + clientId, incarnation, number, floor);
+        return new DeduplicationId(Issuer.CLIENT.source(clientId), incarnation, number, floor);
     }
 
     /** Returns the origin of a REST publish whose message id this partition has numbered. */
     public static DeduplicationId ofMessageId(int partition, long number, long floor) {
-        return new DeduplicationId("i:" + partition, 0, number, floor);
+        return new DeduplicationId(Issuer.MESSAGE_ID.source(partition), 0, number, floor);
     }
 
     /**
@@ -123,9 +70,9 @@ public record DeduplicationId(String source, long incarnation, long number, long
         return source.equals(LOCK_SOURCE);
     }
 
-    /** Returns whether the publish is an outbox entry, such as a will or an event. */
-    public boolean isOfOutbox() {
-        return source.startsWith("o:") || source.startsWith(EVENT_PREFIX);
+    /** Returns the issuer of a publish, or {@link Issuer#NONE} for a null id or one with a derived prefix. */
+    public static Issuer issuerOf(@Nullable DeduplicationId origin) {
+        return origin == null ? Issuer.NONE : Issuer.at(origin.source, 0);
     }
 
     /** Returns the origin of an outbox entry of a partition. */
@@ -138,7 +85,7 @@ public record DeduplicationId(String source, long incarnation, long number, long
      * outbox.
      */
     public static DeduplicationId ofOutbox(int partition, long number, long lowest) {
-        return new DeduplicationId("o:" + partition, 0, number, lowest);
+        return new DeduplicationId(Issuer.OUTBOX.source(partition), 0, number, lowest);
     }
 
     /**
@@ -147,42 +94,24 @@ public record DeduplicationId(String source, long incarnation, long number, long
      * keeps the ids growing when the partition is restored from an older state.
      */
     public static DeduplicationId ofEvent(int partition, long timeMillis, long number) {
-        return new DeduplicationId(EVENT_PREFIX + partition, timeMillis, number, number);
-    }
-
-    /** Returns whether the publish is a client event, or a republished message, which a rule may have made of one. */
-    public static boolean mayStemFromEvent(@Nullable DeduplicationId origin) {
-        return origin != null && (origin.source.startsWith(EVENT_PREFIX) || origin.source.startsWith(REPUBLISH_PREFIX));
+        return new DeduplicationId(Issuer.EVENT.source(partition), timeMillis, number, number);
     }
 
     /** Returns the origin of the first delivery receipt of a page. Any of the page's receipts may be retried. */
     public static DeduplicationId ofReceipts(int partition, long timeMillis, long firstNumber) {
-        return new DeduplicationId(RECEIPT_PREFIX + partition, timeMillis, firstNumber, firstNumber);
-    }
-
-    public static boolean isOfReceipt(@Nullable DeduplicationId origin) {
-        return origin != null && origin.source.startsWith(RECEIPT_PREFIX);
+        return new DeduplicationId(Issuer.RECEIPT.source(partition), timeMillis, firstNumber, firstNumber);
     }
 
     public DeduplicationId withNumber(long other) {
         return new DeduplicationId(source, incarnation, other, floor);
     }
 
-    /** Returns whether the publish was read from Kafka. The prefixes of sinks and republishing may precede that of sources. */
-    public boolean isOfSource() {
-        int at = source.startsWith(SINK_PREFIX) ? SINK_PREFIX.length() : 0;
-        return source.startsWith(
-                SOURCE_PREFIX, source.startsWith(REPUBLISH_PREFIX, at) ? at + REPUBLISH_PREFIX.length() : at);
+    public DeduplicationId withSource(String other) {
+        return new DeduplicationId(other, incarnation, number, floor);
     }
 
-    /** Returns whether the publish is the output of a republish sink, or comes from a deferred queue. */
-    public boolean isRepublished() {
-        return source.startsWith(REPUBLISH_PREFIX, source.startsWith(SINK_PREFIX) ? SINK_PREFIX.length() : 0);
-    }
-
-    /** Returns whether the publish comes from a tenant's deferred queue. */
-    public boolean isDeferred() {
-        return source.startsWith(DEFERRED_PREFIX, source.startsWith(SINK_PREFIX) ? SINK_PREFIX.length() : 0);
+    public DeduplicationId derive(Derivation derivation) {
+        return withSource(derivation.of(source));
     }
 
     /** Serializes an origin, which may be null. */
@@ -202,11 +131,6 @@ public record DeduplicationId(String source, long incarnation, long number, long
 
     /** Returns the id under which a bucket records that it has rejected the transfer with this id. */
     public DeduplicationId rejection() {
-        return new DeduplicationId(source + REJECTION_SUFFIX, incarnation, number, floor);
-    }
-
-    /** Returns the id of the outcome that says that this publish was rejected. The same bucket may also have queued it. */
-    public DeduplicationId loss() {
-        return new DeduplicationId(source + "?", incarnation, number, floor);
+        return derive(Derivation.REJECTION);
     }
 }

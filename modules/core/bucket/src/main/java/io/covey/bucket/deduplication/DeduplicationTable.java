@@ -5,6 +5,8 @@ import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.numbering.Derivation;
+import io.covey.bucket.numbering.Issuer;
 import io.covey.bucket.tenant.DeferralFence;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -34,8 +36,6 @@ public final class DeduplicationTable {
     private static final int UNFINISHED_SHARE = 16;
 
     private static final int RECORD_BYTES = 192;
-
-    private static final String FENCE_PREFIX = "d#";
 
     private final MemoryAccount memoryAccount;
 
@@ -159,10 +159,11 @@ public final class DeduplicationTable {
      * Its duplicates count as matched.
      */
     public boolean isRetriedInOrder(DeduplicationId origin) {
-        if (origin.isOfSource() || origin.isDeferred()) {
+        Issuer issuer = Issuer.ignoringSink(origin.source());
+        if (issuer == Issuer.KAFKA || issuer == Issuer.REPUBLISHED_KAFKA || issuer == Issuer.DEFERRED) {
             return memoryAccount.hasFormat(FormatVersion.ORDERED_REJECTIONS);
         }
-        return origin.isRepublished() && memoryAccount.hasFormat(FormatVersion.ORDERED_REPUBLISHING);
+        return issuer.isRepublished() && memoryAccount.hasFormat(FormatVersion.ORDERED_REPUBLISHING);
     }
 
     /**
@@ -194,8 +195,8 @@ public final class DeduplicationTable {
     public @Nullable QuotaReason rejectForDeferral(
             int fence, @Nullable DeduplicationId origin, @Nullable QuotaReason own, long nowMillis) {
         // The number is below the floor, so the record is idle and expires.
-        DeduplicationId closed = new DeduplicationId(FENCE_PREFIX + fence, 0, 0, 1);
-        DeduplicationId rejected = origin == null ? null : DeduplicationId.Deferral.REJECTED.of(origin);
+        DeduplicationId closed = new DeduplicationId(Issuer.DEFERRAL_FENCE.source(fence), 0, 0, 1);
+        DeduplicationId rejected = origin == null ? null : origin.derive(Derivation.REJECTED_FOR_DEFERRAL);
         boolean follows =
                 fence == DeferralFence.CLOSED || isDuplicate(closed) || (rejected != null && isDuplicate(rejected));
         if (!follows && own != QuotaReason.TENANT && own != QuotaReason.QUEUE) {
@@ -224,8 +225,7 @@ public final class DeduplicationTable {
         int previous = place >= 0 ? place - 1 : -place - 2;
         return previous >= 0
                 && rejected.numbers[previous] >= origin.floor()
-                && !isDuplicate(new DeduplicationId(
-                        origin.source(), origin.incarnation(), rejected.numbers[previous], origin.floor()));
+                && !isDuplicate(origin.withNumber(rejected.numbers[previous]));
     }
 
     /** Advances a source's low watermark and discards its numbers below it. */
@@ -294,7 +294,7 @@ public final class DeduplicationTable {
         seen.size = numbers.length;
         put(source, seen, usedAtMillis);
         former.restored(source);
-        mayHaveRejections |= source.endsWith(DeduplicationId.REJECTION_SUFFIX);
+        mayHaveRejections |= Derivation.REJECTION.matches(source);
     }
 
     /** Returns the records from before a change of the partition count. */

@@ -3,6 +3,7 @@ package io.covey.bucket.deduplication;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.model.Partitions;
+import io.covey.bucket.numbering.Derivation;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntUnaryOperator;
@@ -14,28 +15,12 @@ import org.jspecify.annotations.Nullable;
  * {@link DeduplicationTable} list those partitions, as specified in docs/internals/storage-format.md.
  */
 public final class FormerPartitions {
-    private static final String PREFIX = "m";
-
     private final DeduplicationTable table;
     /** The former partition counts that have records. Derived from the table, and may include more. */
     private final Set<Integer> counts = new TreeSet<>();
 
     FormerPartitions(DeduplicationTable table) {
         this.table = table;
-    }
-
-    static String key(int count, String source) {
-        return PREFIX + count + ":" + source;
-    }
-
-    /** Returns the former partition count in a record's key, or 0 for the record of an ordinary source. */
-    static int countOf(String key) {
-        boolean former = key.startsWith(PREFIX) && key.length() > 1 && Character.isDigit(key.charAt(1));
-        return former ? Integer.parseInt(key, PREFIX.length(), key.indexOf(':'), 10) : 0;
-    }
-
-    static String sourceOf(String key) {
-        return key.substring(key.indexOf(':') + 1);
     }
 
     /** Returns the number under which a record states that this partition has applied a publish. */
@@ -45,7 +30,7 @@ public final class FormerPartitions {
 
     /** Takes note of a record that is being restored. */
     void restored(String key) {
-        int count = countOf(key);
+        int count = Derivation.formerCount(key);
         if (count > 0) {
             counts.add(count);
         }
@@ -69,7 +54,8 @@ public final class FormerPartitions {
     private boolean has(DeduplicationId origin, IntUnaryOperator partitionOf) {
         for (int count : counts) {
             long code = code(origin.number(), count, partitionOf.applyAsInt(count));
-            if (table.isDuplicate(new DeduplicationId(key(count, origin.source()), origin.incarnation(), code, 0))) {
+            String source = Derivation.withFormerCount(count, origin.source());
+            if (table.isDuplicate(new DeduplicationId(source, origin.incarnation(), code, 0))) {
                 return true;
             }
         }
@@ -78,14 +64,13 @@ public final class FormerPartitions {
 
     /** Discards the numbers of a source that are below its new low watermark. */
     void raiseFloor(Command.AdvanceWatermark advance, long nowMillis) {
-        if (counts.isEmpty() || countOf(advance.source()) > 0) {
+        if (counts.isEmpty() || Derivation.formerCount(advance.source()) > 0) {
             return;
         }
         for (int count : counts) {
-            table.raiseFloor(
-                    new Command.AdvanceWatermark(
-                            key(count, advance.source()), advance.incarnation(), code(advance.floor(), count, 0)),
-                    nowMillis);
+            String source = Derivation.withFormerCount(count, advance.source());
+            long floor = code(advance.floor(), count, 0);
+            table.raiseFloor(new Command.AdvanceWatermark(source, advance.incarnation(), floor), nowMillis);
         }
     }
 }

@@ -1,6 +1,8 @@
 package io.covey.bucket.deduplication;
 
 import io.covey.bucket.command.DeduplicationId;
+import io.covey.bucket.numbering.Derivation;
+import io.covey.bucket.numbering.Issuer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -67,8 +69,7 @@ public final class InFlightPublishes {
     }
 
     private static boolean isOfEvents(String key) {
-        return key.startsWith(DeduplicationId.EVENT_PREFIX)
-                || key.startsWith(DeduplicationId.SINK_PREFIX + DeduplicationId.EVENT_PREFIX);
+        return Issuer.ignoringSink(key).isEvent();
     }
 
     private void take(
@@ -77,9 +78,9 @@ public final class InFlightPublishes {
             DeduplicationTable table,
             String key,
             DeduplicationTable.SourceRecord seen) {
-        int formerCount = FormerPartitions.countOf(key);
-        String source = formerCount == 0 ? key : FormerPartitions.sourceOf(key);
-        String prefix = source.startsWith(DeduplicationId.SINK_PREFIX) ? DeduplicationId.SINK_PREFIX : "";
+        int formerCount = Derivation.formerCount(key);
+        String source = Derivation.withoutFormerCount(key);
+        String prefix = source.substring(0, Derivation.SINK.skip(source, 0));
         for (Publish publish : bySource.getOrDefault(source.substring(prefix.length()), List.of())) {
             DeduplicationId before = withPrefix(prefix, publish.before);
             DeduplicationId after = withPrefix(prefix, publish.after);
@@ -101,7 +102,8 @@ public final class InFlightPublishes {
     /** A transfer that was finished after its outbox was copied may have been declined instead of applied. */
     private static boolean isApplied(
             DeduplicationTable table, DeduplicationTable.SourceRecord seen, DeduplicationId id) {
-        return table.isDuplicate(id) && (id.number() >= seen.floor() || !table.isDuplicate(id.rejection()));
+        boolean mayBeDeclined = id.number() < seen.floor() && Issuer.ignoringSink(id.source()) != Issuer.CLIENT;
+        return table.isDuplicate(id) && !(mayBeDeclined && table.isDuplicate(id.rejection()));
     }
 
     private static DeduplicationId withPrefix(String prefix, DeduplicationId id) {
@@ -118,7 +120,7 @@ public final class InFlightPublishes {
             }
             // A retained message has one topic, so it makes no difference what else the bucket holds.
             boolean whole = each.retained || countAfter % each.count == 0;
-            String source = whole ? each.id.source() : FormerPartitions.key(each.count, each.id.source());
+            String source = whole ? each.id.source() : Derivation.withFormerCount(each.count, each.id.source());
             records.computeIfAbsent(new RecordKey(each.retained, source, each.id.incarnation()), key -> new TreeSet<>())
                     .add(
                             whole

@@ -5,6 +5,7 @@ import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.numbering.TimeScale;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
@@ -36,8 +37,6 @@ public final class MessageIds {
 
     private static final int IDS_MIN = 256;
     private static final int ID_BYTES = 192;
-    /** Numbers follow the time, so that they grow across periods without ids. */
-    private static final int NUMBERS_PER_MILLISECOND = 128;
 
     /** Set in a snapshot's number if the claim ends with its publisher. */
     private static final long WITH_PUBLISHER = 1L << 62;
@@ -73,7 +72,7 @@ public final class MessageIds {
         if (done == null
                 && known != null
                 && !claim.complete()
-                && nowMillis - known.number / NUMBERS_PER_MILLISECOND >= UNFINISHED_MILLIS_MAX) {
+                && nowMillis - TimeScale.MESSAGE_ID.millisOf(known.number) >= UNFINISHED_MILLIS_MAX) {
             if (nowMillis - known.usedAtMillis < ATTEMPT_MILLIS_MAX) { // an attempt may still use the number
                 return new Result.QuotaExceeded(QuotaReason.BUCKET);
             }
@@ -85,7 +84,7 @@ public final class MessageIds {
             return new Result.QuotaExceeded(QuotaReason.BUCKET);
         }
         if (known == null) {
-            lastNumber = Math.max(lastNumber + 1, nowMillis * NUMBERS_PER_MILLISECOND);
+            lastNumber = Math.max(lastNumber + 1, TimeScale.MESSAGE_ID.numberAt(nowMillis));
         } else {
             remove(key);
         }

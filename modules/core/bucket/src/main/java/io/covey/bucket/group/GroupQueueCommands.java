@@ -15,6 +15,7 @@ import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.numbering.Issuer;
 import io.covey.bucket.tenant.DeferralFence;
 import io.covey.protocol.Message;
 import java.util.ArrayList;
@@ -198,7 +199,8 @@ public final class GroupQueueCommands {
         GroupUpdate update = command.update();
         QueueName name = update.part();
         // The low watermark is above the number, so the record also rejects all earlier updates, and expires.
-        String source = (update instanceof GroupUpdate.Size ? "p:" : "g:") + name.part() + name.name();
+        Issuer issuer = update instanceof GroupUpdate.Size ? Issuer.GROUP_SIZE : Issuer.GROUP_UPDATE;
+        String source = issuer.source(name.part(), name.name());
         DeduplicationId origin = new DeduplicationId(source, 0, command.number(), command.number() + 1);
         if (origins.isDuplicate(origin)) {
             return EmptyResults.DONE;

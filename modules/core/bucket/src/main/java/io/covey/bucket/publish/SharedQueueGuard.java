@@ -58,7 +58,6 @@ final class SharedQueueGuard {
 
     /** An outbox would lose a message that is not deferred. */
     private static boolean isRejectable(Command.Append append) {
-        DeduplicationId origin = append.origin();
-        return origin == null || !origin.isOfOutbox() || append.fence() != DeferralFence.NONE;
+        return !DeduplicationId.issuerOf(append.origin()).isOutbox() || append.fence() != DeferralFence.NONE;
     }
 }

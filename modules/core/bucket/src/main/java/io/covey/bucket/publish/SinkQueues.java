@@ -12,6 +12,7 @@ import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.model.event.DeliveryOutcome;
+import io.covey.bucket.numbering.Derivation;
 import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.queue.QueuedMessage;
 import io.covey.bucket.session.DurableState;
@@ -64,11 +65,7 @@ public final class SinkQueues {
     public Result append(Command.AppendToSinks append, long owner, long nowMillis) {
         DeduplicationId origin = append.origin();
         if (origin != null) {
-            origin = new DeduplicationId(
-                    DeduplicationId.SINK_PREFIX + origin.source(),
-                    origin.incarnation(),
-                    origin.number(),
-                    origin.floor());
+            origin = origin.derive(Derivation.SINK);
             if (origins.isDuplicate(origin)) { // [exactly once]
                 return new Result.SinksAppended(nowMillis, List.of(), null);
             }
@@ -128,8 +125,8 @@ public final class SinkQueues {
 
     /** Returns the path that follows from an earlier attempt, or else records the proposed one. */
     private DeferralPath recordedPath(DeduplicationId origin, DeferralPath proposed, long nowMillis) {
-        DeduplicationId direct = DeduplicationId.Deferral.CHOSEN_DIRECT.of(origin);
-        DeduplicationId deferred = DeduplicationId.Deferral.CHOSEN_DEFERRED.of(origin);
+        DeduplicationId direct = origin.derive(Derivation.CHOSEN_DIRECT);
+        DeduplicationId deferred = origin.derive(Derivation.CHOSEN_DEFERRED);
         if (origins.isFinished(direct) || origins.isFinished(deferred)) {
             return DeferralPath.FINISHED;
         }
@@ -176,10 +173,8 @@ public final class SinkQueues {
     }
 
     public void raiseFloor(Command.AdvanceWatermark advance, long nowMillis) {
-        origins.raiseFloor(
-                new Command.AdvanceWatermark(
-                        DeduplicationId.SINK_PREFIX + advance.source(), advance.incarnation(), advance.floor()),
-                nowMillis);
+        String source = Derivation.SINK.of(advance.source());
+        origins.raiseFloor(new Command.AdvanceWatermark(source, advance.incarnation(), advance.floor()), nowMillis);
     }
 
     public Result list() {

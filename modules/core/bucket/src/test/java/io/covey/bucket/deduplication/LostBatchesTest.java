@@ -10,6 +10,8 @@ import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.numbering.Derivation;
+import io.covey.bucket.numbering.TimeScale;
 import io.covey.protocol.QoS;
 import io.covey.routing.ShardAddress;
 import java.util.ArrayList;
@@ -115,15 +117,15 @@ class LostBatchesTest {
 
     @Test
     void onlyTheNumbersOfClientsAreOrderedAcrossSessions() {
-        long timed = DeduplicationId.timedNumber(1);
+        long timed = TimeScale.PUBLISH.numberAt(1);
         DeduplicationId client = DeduplicationId.ofClient(PUBLISHER, 1, timed, timed);
 
         assertThat(client.withNumber(timed >> 1).isOrderedAcrossSessions()).isFalse();
         assertThat(DeduplicationId.ofEvent(0, 1, timed).isOrderedAcrossSessions())
                 .isFalse();
-        for (DeduplicationId.Deferral deferral : DeduplicationId.Deferral.values()) {
-            String ofSink = DeduplicationId.SINK_PREFIX + deferral.of(client.source());
-            assertThat(deferral.of(client).isOrderedAcrossSessions()).isTrue();
+        for (Derivation deferral : Derivation.DEFERRALS) {
+            String ofSink = Derivation.SINK.of(deferral.of(client.source()));
+            assertThat(client.derive(deferral).isOrderedAcrossSessions()).isTrue();
             assertThat(new DeduplicationId(ofSink, 1, timed, timed).isOrderedAcrossSessions())
                     .isTrue();
         }

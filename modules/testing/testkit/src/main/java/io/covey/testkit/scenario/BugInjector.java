@@ -17,6 +17,7 @@ import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.model.QueueEntry;
+import io.covey.bucket.numbering.Issuer;
 import io.covey.control.ControlMessage;
 import io.covey.control.NodeLink;
 import io.covey.control.NodeMessage;
@@ -338,7 +339,7 @@ public final class BugInjector {
             return new Command.FinishOutbox(new long[0]);
         }
         if (command instanceof Command.Append append && append.origin() != null) {
-            boolean will = append.origin().source().startsWith("o:");
+            boolean will = DeduplicationId.issuerOf(append.origin()) == Issuer.OUTBOX;
             return will ? new Command.Append(append.message(), append.publisher(), null, append.shared()) : command;
         }
         return command;
