@@ -132,8 +132,7 @@ public final class UserFile {
         try {
             file.read(ImportText.lines(text), isLate);
         } catch (ConfigurationException invalid) {
-            throw new ConfigurationException(
-                    ImportText.explain(invalid, text.lines().iterator()) + "; no user was imported");
+            throw new ConfigurationException(ImportText.explain(invalid, text) + "; no user was imported");
         }
         return file;
     }

@@ -1,6 +1,7 @@
 package io.covey.admin.table;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import io.covey.admin.table.CsvTable.Header;
 import io.covey.config.ConfigurationException;
 import io.covey.config.TextFile;
 import io.covey.config.YamlToJson;
@@ -28,8 +29,6 @@ public final class UserTable {
     private static final String USERS = "users";
     private static final String ROLES = "roles";
 
-    private static final Pattern NOT_A_LETTER = Pattern.compile("[^\\p{L}\\p{N}]");
-
     public final List<Row> rows = new ArrayList<>();
     public final Set<String> ignoredColumns = new LinkedHashSet<>();
 
@@ -54,16 +53,16 @@ public final class UserTable {
         ATTRIBUTES("attributes", "clientattrs"),
         NAMESPACE("namespace");
 
-        private final Pattern names;
+        private final Set<String> names;
 
         Column(String... names) {
-            this.names = Pattern.compile(String.join("|", names), Pattern.CASE_INSENSITIVE);
+            this.names = Set.of(names);
         }
 
         static @Nullable Column named(String name) {
-            String plain = NOT_A_LETTER.matcher(name).replaceAll("");
+            String plain = CsvTable.plain(name);
             return Stream.of(values())
-                    .filter(column -> column.names.matcher(plain).matches())
+                    .filter(column -> column.names.contains(plain))
                     .findFirst()
                     .orElse(null);
         }
@@ -90,11 +89,11 @@ public final class UserTable {
             table.readJson(YamlToJson.document(text, true));
             return table;
         }
-        CsvHeaders.Header header = CsvHeaders.ofUsers(lines);
-        if (header == null) {
+        Header header = CsvTable.header(lines, UserTable::isHeader);
+        if (header.equals(Header.NONE)) {
             return null;
         }
-        table.readCsv(CsvRecords.all(lines, header));
+        table.readCsv(new CsvTable(lines, header), header.cells());
         return table;
     }
 
@@ -106,26 +105,17 @@ public final class UserTable {
         return lines.stream().anyMatch(SECTION.asMatchPredicate());
     }
 
-    static boolean isHeader(List<String> cells) {
-        List<@Nullable Column> columns = columns(cells);
-        return columns.contains(Column.USER)
-                && columns.stream().filter(Objects::nonNull).count() > 1;
+    /** Returns whether these cells are the header of a file with users. */
+    public static boolean isHeader(List<String> cells) {
+        List<Column> columns =
+                cells.stream().map(Column::named).filter(Objects::nonNull).toList();
+        return columns.contains(Column.USER) && columns.size() > 1;
     }
 
-    private static List<@Nullable Column> columns(List<String> names) {
+    private void readCsv(CsvTable table, List<String> header) {
         List<@Nullable Column> columns = new ArrayList<>();
-        names.forEach(name -> columns.add(Column.named(name)));
-        return columns;
-    }
-
-    private void readCsv(List<CsvRecords.Line> lines) {
-        List<String> header = lines.get(0).cells();
-        List<@Nullable Column> columns = columns(header);
-        for (CsvRecords.Line line : lines) {
-            String joined = TextFile.strip(String.join("", line.cells()));
-            if (joined.isEmpty() || line.cells().equals(header) || line.cells().size() == 1 && joined.startsWith("#")) {
-                continue;
-            }
+        header.forEach(name -> columns.add(Column.named(name)));
+        for (CsvTable.Row line = table.next(); line != null; line = table.next()) {
             Row row = new Row("line " + line.number(), new EnumMap<>(Column.class));
             for (int i = 0; i < line.cells().size(); i++) {
                 if (i < header.size()) {

@@ -1,5 +1,7 @@
 package io.covey.auth.jwt;
 
+import com.nimbusds.jose.proc.BadJWSException;
+import com.nimbusds.jwt.proc.BadJWTException;
 import io.covey.auth.provider.AuthExchange;
 import io.covey.auth.provider.AuthProvider;
 import io.covey.auth.provider.AuthRequest;
@@ -111,12 +113,10 @@ public final class JwtAuthProvider implements AuthProvider {
     private AuthResult verdict(String token, JwtKeys keys, AuthRequest client) {
         try {
             return accepted(keys.verify(token), client);
-        } catch (InvalidTokenException invalid) {
-            return switch (invalid.reason) {
-                case OTHER_KEY -> OTHER_KEY;
-                case EXPIRED -> AuthResult.refused("the token has expired; the client needs a new one");
-                default -> AuthResult.refused(String.valueOf(invalid.getMessage()));
-            };
+        } catch (BadJWSException unsigned) {
+            return OTHER_KEY;
+        } catch (BadJWTException invalid) {
+            return AuthResult.refused(String.valueOf(invalid.getMessage()));
         }
     }
 

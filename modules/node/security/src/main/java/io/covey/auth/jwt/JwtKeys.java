@@ -5,37 +5,31 @@ import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.JWSObject;
-import com.nimbusds.jose.JWSVerifier;
-import com.nimbusds.jose.crypto.ECDSAVerifier;
-import com.nimbusds.jose.crypto.MACVerifier;
-import com.nimbusds.jose.crypto.RSASSAVerifier;
+import com.nimbusds.jose.crypto.factories.DefaultJWSVerifierFactory;
+import com.nimbusds.jose.jwk.AsymmetricJWK;
 import com.nimbusds.jose.jwk.Curve;
-import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.KeyOperation;
 import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.jwk.OctetKeyPair;
-import com.nimbusds.jose.jwk.OctetSequenceKey;
-import com.nimbusds.jose.jwk.RSAKey;
+import com.nimbusds.jose.proc.BadJWSException;
 import com.nimbusds.jose.proc.SecurityContext;
-import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.proc.BadJWTException;
 import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
 import com.nimbusds.jwt.proc.ExpiredJWTException;
 import io.covey.access.JsonObjects;
-import io.covey.auth.jwt.InvalidTokenException.Reason;
 import io.covey.config.TextFile;
 import io.covey.config.UnusableFileException;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.PublicKey;
-import java.security.interfaces.ECPublicKey;
+import java.security.GeneralSecurityException;
+import java.security.Key;
+import java.security.Signature;
 import java.security.interfaces.EdECPublicKey;
-import java.security.interfaces.RSAPublicKey;
 import java.text.ParseException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -45,8 +39,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import javax.crypto.spec.SecretKeySpec;
 import org.bouncycastle.asn1.ASN1Primitive;
 import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.edec.EdECObjectIdentifiers;
+import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 import org.bouncycastle.cert.X509CertificateHolder;
@@ -83,9 +80,8 @@ public final class JwtKeys {
     /** Matches a signed token. The header is a JSON object, which starts with eyJ in Base64. */
     private static final Pattern FORM = Pattern.compile("eyJ[A-Za-z0-9_-]*\\.[A-Za-z0-9_-]+\\.[A-Za-z0-9_-]+");
 
-    /** HMAC pads a shorter secret with zeros to at least this length [RFC 2104, 2]. */
     private static final int HMAC_BLOCK_BYTES = 64;
-
+    private static final DefaultJWSVerifierFactory VERIFIERS = new DefaultJWSVerifierFactory();
     private static final DefaultJWTClaimsVerifier<SecurityContext> PERIOD = new DefaultJWTClaimsVerifier<>(null, null);
 
     static {
@@ -94,8 +90,8 @@ public final class JwtKeys {
 
     private final List<VerificationKey> keys;
 
-    /** A key, and the verifier for its type. The type limits the algorithms, so a public key is never an HMAC secret. */
-    private record VerificationKey(JWK jwk, JWSVerifier verifier) {}
+    /** A key, and the JSON Web Key that restricts it, if it is from one. */
+    private record VerificationKey(Key key, @Nullable JWK jwk) {}
 
     static final JwtKeys NONE = new JwtKeys(List.of());
 
@@ -123,12 +119,8 @@ public final class JwtKeys {
                 return ofPem(text);
             }
             SubjectPublicKeyInfo bare = barePublicKey(text);
-            return bare == null ? ofSecret(text) : new JwtKeys(List.of(key(jwk(bare))));
-        } catch (IOException
-                | JOSEException
-                | ParseException
-                | IllegalArgumentException
-                | IllegalStateException error) {
+            return bare == null ? ofSecret(text) : new JwtKeys(List.of(new VerificationKey(key(bare), null)));
+        } catch (IOException | JOSEException | ParseException error) {
             throw unusable(file, error);
         }
     }
@@ -147,8 +139,9 @@ public final class JwtKeys {
         String problem = "";
         for (Map<String, Object> member : members == null ? List.of(set) : Arrays.asList(members)) {
             try {
-                keys.add(key(JWK.parse(member)));
-            } catch (ParseException | JOSEException | RuntimeException unusable) {
+                JWK jwk = JWK.parse(member);
+                keys.add(new VerificationKey(key(jwk), jwk));
+            } catch (ParseException | IOException | JOSEException | RuntimeException unusable) {
                 problem = String.valueOf(unusable.getMessage());
             }
         }
@@ -161,22 +154,31 @@ public final class JwtKeys {
         return new JwtKeys(keys);
     }
 
-    private static VerificationKey key(JWK jwk) throws JOSEException {
-        if (jwk instanceof OctetSequenceKey symmetric) {
-            byte[] secret = symmetric.toByteArray();
-            if (secret.length < SECRET_BYTES_MIN) {
-                throw new JOSEException("a secret of " + secret.length + " bytes is too short; expected "
-                        + SECRET_BYTES_MIN + " or more");
-            }
-            // Nimbus rejects the short secrets that other brokers allow. The padded secret gives the same signatures.
-            return new VerificationKey(
-                    jwk, new MACVerifier(Arrays.copyOf(secret, Math.max(secret.length, HMAC_BLOCK_BYTES))));
+    private static Key key(JWK jwk) throws IOException, JOSEException {
+        if (jwk instanceof OctetKeyPair pair && pair.getCurve().getName().startsWith("Ed")) {
+            var curve = Curve.Ed448.equals(pair.getCurve())
+                    ? EdECObjectIdentifiers.id_Ed448
+                    : EdECObjectIdentifiers.id_Ed25519;
+            return key(new SubjectPublicKeyInfo(new AlgorithmIdentifier(curve), pair.getDecodedX()));
         }
-        if (jwk instanceof OctetKeyPair pair) {
-            return new VerificationKey(jwk, new EdDsaVerifier(pair));
+        return jwk instanceof AsymmetricJWK pair
+                ? pair.toPublicKey()
+                : secret(jwk.toOctetSequenceKey().toByteArray());
+    }
+
+    private static Key key(SubjectPublicKeyInfo info) throws IOException {
+        return new JcaPEMKeyConverter()
+                .setAlgorithmMapping(X9ObjectIdentifiers.id_ecPublicKey, "EC")
+                .getPublicKey(info);
+    }
+
+    /** Nimbus rejects the short secrets that other brokers allow. HMAC itself pads them with zeros [RFC 2104, 2]. */
+    private static Key secret(byte[] secret) throws JOSEException {
+        if (secret.length < SECRET_BYTES_MIN) {
+            throw new JOSEException(
+                    "a secret of " + secret.length + " bytes is too short; expected " + SECRET_BYTES_MIN + " or more");
         }
-        return new VerificationKey(
-                jwk, jwk instanceof ECKey curve ? new ECDSAVerifier(curve) : new RSASSAVerifier(jwk.toRSAKey()));
+        return new SecretKeySpec(Arrays.copyOf(secret, Math.max(secret.length, HMAC_BLOCK_BYTES)), "HMAC");
     }
 
     /**
@@ -190,8 +192,9 @@ public final class JwtKeys {
         } catch (JOSEException | ParseException invalid) {
             throw new JOSEException("the response is not a JSON Web Key Set with a supported key", invalid);
         }
-        List<VerificationKey> usable =
-                all.stream().filter(key -> !key.jwk.isPrivate()).toList();
+        List<VerificationKey> usable = all.stream()
+                .filter(key -> key.jwk != null && !key.jwk.isPrivate())
+                .toList();
         if (usable.size() < all.size()) {
             LOG.warn(
                     "ignoring symmetric and private keys from {}; ignored={}; put HMAC"
@@ -208,7 +211,7 @@ public final class JwtKeys {
             for (Object next = parser.readObject(); next != null; next = parser.readObject()) {
                 SubjectPublicKeyInfo info = publicKey(next);
                 if (info != null) {
-                    keys.add(key(jwk(info)));
+                    keys.add(new VerificationKey(key(info), null));
                 }
             }
         }
@@ -216,23 +219,6 @@ public final class JwtKeys {
             throw new JOSEException("it contains no public key");
         }
         return new JwtKeys(keys);
-    }
-
-    private static JWK jwk(SubjectPublicKeyInfo info) throws IOException, JOSEException {
-        PublicKey key = new JcaPEMKeyConverter()
-                .setAlgorithmMapping(X9ObjectIdentifiers.id_ecPublicKey, "EC")
-                .getPublicKey(info);
-        if (key instanceof RSAPublicKey rsa) {
-            return new RSAKey.Builder(rsa).build();
-        }
-        if (key instanceof ECPublicKey ec && Curve.forECParameterSpec(ec.getParams()) != null) {
-            return new ECKey.Builder(Curve.forECParameterSpec(ec.getParams()), ec).build();
-        }
-        if (key instanceof EdECPublicKey edwards) {
-            Base64URL point = Base64URL.encode(info.getPublicKeyData().getBytes());
-            return new OctetKeyPair.Builder(Curve.parse(edwards.getParams().getName()), point).build();
-        }
-        throw new JOSEException("its " + key.getAlgorithm() + " key cannot verify tokens");
     }
 
     /** Reads a public key or certificate in Base64 or hex without PEM lines, as Keycloak shows it; else null. */
@@ -268,10 +254,7 @@ public final class JwtKeys {
             throw new JOSEException(
                     "it looks like a public key or a URL, and as an HMAC secret it would let anyone sign tokens");
         }
-        if (text.isEmpty()) {
-            throw new JOSEException("it is empty");
-        }
-        return new JwtKeys(List.of(key(new OctetSequenceKey.Builder(text.getBytes(StandardCharsets.UTF_8)).build())));
+        return new JwtKeys(List.of(new VerificationKey(secret(text.getBytes(StandardCharsets.UTF_8)), null)));
     }
 
     /** Returns whether a text has the form of a signed token. */
@@ -279,74 +262,77 @@ public final class JwtKeys {
         return FORM.matcher(text).matches();
     }
 
-    /** Checks a token's signature and validity period, and returns its claims. The caller must check the audience. */
-    public Map<String, Object> verify(String token) throws InvalidTokenException {
+    /**
+     * Checks a token's signature and validity period, and returns its claims. The caller must check the audience.
+     *
+     * @throws BadJWSException if none of the keys has signed the token
+     */
+    public Map<String, Object> verify(String token) throws BadJWSException, BadJWTException {
+        String payload = signedPayload(token);
         try {
-            JWSObject signed = parseToken(token);
-            if (keys.stream().noneMatch(key -> mayVerify(key, signed.getHeader()) && isOf(signed, key))) {
-                throw new InvalidTokenException(Reason.OTHER_KEY, "the token is not signed with a known key");
+            Map<String, Object> claims = JsonObjects.parse(payload);
+            double expiry = claims.get("exp") instanceof Number end ? end.doubleValue() : SECONDS_MAX;
+            for (String name : List.of("exp", "nbf", "iat")) {
+                if (claims.get(name) instanceof Number seconds
+                        && (Math.abs(seconds.doubleValue()) > SECONDS_MAX || seconds.doubleValue() > expiry)) {
+                    throw new ParseException("its claim " + name + " is after exp, or is not a time in seconds", 0);
+                }
             }
-            Map<String, Object> claims = JsonObjects.parse(signed.getPayload().toString());
-            checkPeriod(claims);
+            PERIOD.verify(JWTClaimsSet.parse(claims), null);
             return claims;
         } catch (ParseException invalid) {
-            throw new InvalidTokenException(Reason.MALFORMED, "the token is malformed: " + invalid.getMessage());
+            throw new BadJWTException("the token is malformed: " + invalid.getMessage());
+        } catch (BadJWTException outside) {
+            throw new BadJWTException(
+                    outside instanceof ExpiredJWTException
+                            ? "the token has expired; the client needs a new one"
+                            : "the token is not valid yet; check the clocks of this node and of the token issuer");
         }
     }
 
-    private static JWSObject parseToken(String token) throws ParseException {
+    private String signedPayload(String token) throws BadJWSException {
         try {
-            return JWSObject.parse(token);
-        } catch (ParseException | RuntimeException invalid) { // Nimbus's checks of a header are partly unchecked
-            throw new ParseException("it has no valid header and signature", 0);
-        }
-    }
-
-    private static void checkPeriod(Map<String, Object> claims) throws InvalidTokenException, ParseException {
-        double expiry = claims.get("exp") instanceof Number end ? end.doubleValue() : SECONDS_MAX;
-        for (String name : List.of("exp", "nbf", "iat")) {
-            if (claims.get(name) instanceof Number seconds
-                    && (Math.abs(seconds.doubleValue()) > SECONDS_MAX || seconds.doubleValue() > expiry)) {
-                throw new ParseException("its claim " + name + " is after exp, or is not a time in seconds", 0);
+            JWSObject signed = JWSObject.parse(token);
+            if (signed.getHeader().getCriticalParams() == null
+                    && keys.stream()
+                            .anyMatch(key -> (key.jwk == null || mayVerify(key.jwk, signed.getHeader()))
+                                    && isOf(signed, key.key))) {
+                return signed.getPayload().toString();
             }
+        } catch (ParseException | RuntimeException invalid) { // Nimbus's checks of a header are partly unchecked
+            throw new BadJWSException("the token has no valid header and signature", invalid);
         }
-        try {
-            PERIOD.verify(JWTClaimsSet.parse(claims), null);
-        } catch (ExpiredJWTException expired) {
-            throw new InvalidTokenException(Reason.EXPIRED, "the token has expired");
-        } catch (BadJWTException early) {
-            throw new InvalidTokenException(
-                    Reason.NOT_YET_VALID,
-                    "the token is not valid yet; check the clocks of this node and of the token issuer");
-        }
+        throw new BadJWSException("the token is not signed with a known key");
     }
 
-    /** Applies the id and the restrictions that a key declares [RFC 7517, 4.2 to 4.5]. Covey supports no extension. */
-    private static boolean mayVerify(VerificationKey key, JWSHeader header) {
-        JWK jwk = key.jwk;
-        JWSAlgorithm algorithm = header.getAlgorithm();
+    /** Applies the id and the restrictions that a key declares [RFC 7517, 4.2 to 4.5]. */
+    private static boolean mayVerify(JWK jwk, JWSHeader header) {
+        String id = header.getKeyID();
         Set<KeyOperation> operations = jwk.getKeyOperations();
         Algorithm declared = jwk.getAlgorithm();
-        return key.verifier.supportedJWSAlgorithms().contains(algorithm)
-                && header.getCriticalParams() == null
-                && (header.getKeyID() == null
-                        || jwk.getKeyID() == null
-                        || jwk.getKeyID().equals(header.getKeyID()))
+        return (id == null || jwk.getKeyID() == null || jwk.getKeyID().equals(id))
                 && (jwk.getKeyUse() == null || jwk.getKeyUse().equals(KeyUse.SIGNATURE))
                 && (operations == null
                         || operations.contains(KeyOperation.VERIFY)
                         || operations.contains(KeyOperation.SIGN))
                 && (declared == null
-                        || declared.equals(algorithm)
-                        || (algorithm.equals(JWSAlgorithm.EdDSA)
-                                && declared.getName().startsWith("Ed")));
+                        || declared.equals(header.getAlgorithm())
+                        || (jwk instanceof OctetKeyPair && declared.getName().startsWith("Ed")));
     }
 
-    private static boolean isOf(JWSObject signed, VerificationKey key) {
+    /** Verifies a signature. The key's type must fit the algorithm, so a public key is never an HMAC secret. */
+    private static boolean isOf(JWSObject signed, Key key) {
         try {
-            return signed.verify(key.verifier);
-        } catch (JOSEException unsuitable) {
-            return false; // such as an RSA key that is too short for PS512
+            if (key instanceof EdECPublicKey edwards
+                    && signed.getHeader().getAlgorithm().equals(JWSAlgorithm.EdDSA)) {
+                Signature signature = Signature.getInstance("EdDSA"); // Nimbus's verifier needs Google Tink
+                signature.initVerify(edwards);
+                signature.update(signed.getSigningInput());
+                return signature.verify(signed.getSignature().decode());
+            }
+            return signed.verify(VERIFIERS.createJWSVerifier(signed.getHeader(), key));
+        } catch (JOSEException | GeneralSecurityException keyOfAnotherAlgorithm) {
+            return false;
         }
     }
 

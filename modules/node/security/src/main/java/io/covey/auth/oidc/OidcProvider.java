@@ -1,8 +1,9 @@
 package io.covey.auth.oidc;
 
+import com.nimbusds.jose.proc.BadJWSException;
+import com.nimbusds.jwt.proc.BadJWTException;
 import com.nimbusds.openid.connect.sdk.op.OIDCProviderMetadata;
 import io.covey.auth.grant.ManagementRole;
-import io.covey.auth.jwt.InvalidTokenException;
 import io.covey.auth.jwt.JwksKeySource;
 import io.covey.auth.jwt.JwtKeys;
 import io.covey.auth.oidc.OidcException.Kind;
@@ -188,13 +189,10 @@ public final class OidcProvider implements AutoCloseable {
             }
             cache.put(token, signed);
             return signed;
-        } catch (InvalidTokenException invalid) {
-            if (invalid.reason == InvalidTokenException.Reason.OTHER_KEY) {
-                return null;
-            }
-            boolean isMalformed = invalid.reason == InvalidTokenException.Reason.MALFORMED;
-            throw new OidcException(
-                    Kind.INVALID, isMalformed ? "the token is malformed" : String.valueOf(invalid.getMessage()));
+        } catch (BadJWSException otherKey) {
+            return null;
+        } catch (BadJWTException invalid) {
+            throw new OidcException(Kind.INVALID, String.valueOf(invalid.getMessage()));
         }
     }
 

@@ -400,21 +400,21 @@ class TokenLogInTest {
             delimiter = '|',
             textBlock =
                     """
-                    {"exp":1}                                  | EXPIRED
-                    {"nbf":4102444800}                         | NOT_YET_VALID
-                    {"exp":"4102444800"}                       | MALFORMED
-                    {"exp":4102444800,"iat":4102444801}        | MALFORMED
-                    {"exp":18446748176154352}                  | MALFORMED
-                    {"nbf":18446744073709552}                  | MALFORMED
-                    {"exp":1,"exp":4102444800}                 | MALFORMED
-                    {"exp":4102444800}{}                       | MALFORMED
-                    null                                       | MALFORMED
+                    {"exp":1}                                  | has expired
+                    {"nbf":4102444800}                         | not valid yet
+                    {"exp":"4102444800"}                       | malformed
+                    {"exp":4102444800,"iat":4102444801}        | malformed
+                    {"exp":18446748176154352}                  | malformed
+                    {"nbf":18446744073709552}                  | malformed
+                    {"exp":1,"exp":4102444800}                 | malformed
+                    {"exp":4102444800}{}                       | malformed
+                    null                                       | malformed
                     """)
-    void invalidClaimsAreRejected(String claims, InvalidTokenException.Reason reason) throws Exception {
+    void invalidClaimsAreRejected(String claims, String reason) throws Exception {
         String token = signed(claims, "HS256", HMAC, "");
 
         assertThatThrownBy(() -> JwtKeys.parse(List.of(SECRET), "keys").verify(token))
-                .hasFieldOrPropertyWithValue("reason", reason);
+                .hasMessageContaining(reason);
     }
 
     @Test

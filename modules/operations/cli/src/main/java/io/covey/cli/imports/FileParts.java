@@ -1,15 +1,13 @@
 package io.covey.cli.imports;
 
-import io.covey.admin.table.CsvHeaders;
-import io.covey.admin.table.CsvHeaders.Header;
-import io.covey.admin.table.CsvRecords;
-import io.covey.admin.table.CsvRecords.Line;
-import io.covey.admin.table.ImportText;
-import io.covey.config.ConfigurationException;
+import io.covey.admin.table.CsvTable;
+import io.covey.admin.table.CsvTable.Header;
+import io.covey.admin.table.CsvTable.Row;
 import io.covey.config.TextFile;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +18,7 @@ final class FileParts implements AutoCloseable {
 
     private static final Pattern LINE_NUMBER = Pattern.compile("(?<=\\blines? |\\blines \\d{1,9} and )\\d{1,9}\\b");
 
-    private final ImportFile file;
+    private final int lines;
     private final int rowsMax;
     private final String headerText;
 
@@ -30,9 +28,8 @@ final class FileParts implements AutoCloseable {
     /** Runs ahead of {@link #in} to find the end of each row, since a quoted cell may have several lines. */
     private final BufferedReader ahead;
 
-    private final @Nullable CsvRecords records;
-    private final List<String> headerCells;
-    private @Nullable Line next;
+    private final CsvTable table;
+    private @Nullable Row next;
     private int consumed;
 
     /**
@@ -51,68 +48,44 @@ final class FileParts implements AutoCloseable {
         }
     }
 
-    /** Splits a CSV file with this header. Without a header, each line is a row. */
-    FileParts(ImportFile file, @Nullable Header header, int rowsMax) throws IOException {
-        this.file = file;
+    FileParts(ImportFile file, Predicate<List<String>> isHeader, int rowsMax) throws IOException {
+        Header header = CsvTable.header(file.head(), isHeader);
         this.rowsMax = rowsMax;
-        headerText = header == null ? "" : file.head().get(header.index()) + "\n";
-        headerCells = header == null ? List.of() : CsvHeaders.cells(headerText, header.separator());
+        lines = file.lines();
+        headerText = header.equals(Header.NONE) ? "" : file.head().get(header.number() - 1) + "\n";
         in = file.reader();
         ahead = file.reader();
-        for (int i = 0; header != null && i <= header.index(); i++) {
+        for (int i = 0; i < header.number(); i++) {
             ahead.readLine();
         }
-        records = header == null ? null : new CsvRecords(ahead, header.separator(), header.index() + 1);
-        next = new Line(header == null ? 0 : header.index() + 1, List.of());
+        table = new CsvTable(ahead, header);
+        next = new Row(header.number(), List.of());
     }
 
     boolean hasNext() {
         return next != null;
     }
 
-    /** Returns the next part, or throws a {@link ConfigurationException} if the quotes of a cell are malformed. */
+    /** Returns the next part, or throws like {@link CsvTable#next}. */
     Part next() throws IOException {
         int before = consumed;
-        boolean repeatsHeader = before > 0 && records != null;
+        boolean repeatsHeader = before > 0 && !headerText.isEmpty();
         StringBuilder text = new StringBuilder(repeatsHeader ? headerText : "");
         int rows = 0;
-        for (Line row = next; row != null; row = next) {
-            if (isRow(row)) {
+        while (next != null) {
+            String cells = TextFile.strip(String.join("", next.cells()));
+            if (!cells.startsWith("#") && cells.chars().anyMatch(Character::isLetterOrDigit)) {
                 if (rows == rowsMax || (rows > 0 && text.length() >= CHARS_MAX)) {
                     break;
                 }
                 rows++;
             }
-            Line following = after(row);
-            for (int end = following == null ? file.lines() : following.number() - 1; consumed < end; consumed++) {
+            next = table.next();
+            for (int end = next == null ? lines : next.number() - 1; consumed < end; consumed++) {
                 text.append(in.readLine()).append('\n');
             }
-            next = following;
         }
         return new Part(text.toString(), repeatsHeader ? before - 1 : before, before + 1, consumed);
-    }
-
-    private @Nullable Line after(Line row) throws IOException {
-        if (records == null) {
-            String line = ahead.readLine();
-            return line == null ? null : new Line(row.number() + 1, List.of(line));
-        }
-        try {
-            return records.next();
-        } catch (ConfigurationException malformed) {
-            try (BufferedReader all = file.reader()) {
-                throw new ConfigurationException(
-                        ImportText.explain(malformed, all.lines().iterator()));
-            }
-        }
-    }
-
-    /** Returns whether a record is not empty, a comment or a repeated header. A part must not consist of those alone. */
-    private boolean isRow(Line line) {
-        String text = TextFile.strip(String.join("", line.cells()));
-        return !text.startsWith("#")
-                && !line.cells().equals(headerCells)
-                && text.chars().anyMatch(Character::isLetterOrDigit);
     }
 
     @Override

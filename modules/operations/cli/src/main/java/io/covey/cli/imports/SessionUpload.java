@@ -1,6 +1,6 @@
 package io.covey.cli.imports;
 
-import io.covey.admin.table.CsvHeaders;
+import io.covey.admin.table.ImportText;
 import io.covey.api.SessionsApi;
 import io.covey.api.SessionsApi.ImportedLine;
 import io.covey.api.SessionsApi.SessionImport;
@@ -35,7 +35,7 @@ public final class SessionUpload {
     /** Sends the file. Stops after a part with unconfirmed sessions, because each further one would time out too. */
     public SessionsImported send(ImportFile file) throws IOException, InterruptedException {
         SessionsImported total = new SessionsImported(0, 0, 0, 0, 0, List.of(), List.of(), dryRun);
-        try (FileParts parts = new FileParts(file, CsvHeaders.ofSessions(file.head()), ROWS_PER_PART);
+        try (FileParts parts = new FileParts(file, ImportText::isSessionHeader, ROWS_PER_PART);
                 ProgressBar progress = new ProgressBar(dryRun ? "checking" : "importing", file.lines())) {
             int sentLines = 0;
             while (parts.hasNext() && total.unconfirmed() == 0) {

@@ -1,7 +1,7 @@
 package io.covey.cli.imports;
 
 import io.covey.admin.UserFile;
-import io.covey.admin.table.CsvHeaders;
+import io.covey.admin.table.UserTable;
 import io.covey.api.ChangeStatus;
 import io.covey.api.UsersApi;
 import io.covey.api.UsersApi.ImportTally;
@@ -58,7 +58,7 @@ public final class UserUpload {
     }
 
     private FileParts parts() throws IOException {
-        return new FileParts(file, CsvHeaders.ofUsers(file.head()), UserFile.PASSWORDS_MAX);
+        return new FileParts(file, UserTable::isHeader, UserFile.PASSWORDS_MAX);
     }
 
     private UsersImported request(String text, Confirmation confirmation, boolean prune) throws InterruptedException {

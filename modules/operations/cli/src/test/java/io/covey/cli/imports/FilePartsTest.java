@@ -3,8 +3,9 @@ package io.covey.cli.imports;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.covey.admin.table.CsvHeaders;
-import io.covey.admin.table.CsvRecords;
+import io.covey.admin.table.CsvTable;
+import io.covey.admin.table.ImportText;
+import io.covey.admin.table.UserTable;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -32,7 +33,6 @@ class FilePartsTest {
     void thePartsHaveTheRowsAndLineNumbersOfTheWholeFile(@TempDir Path directory) throws IOException {
         List<String> cells =
                 List.of("a", "", "\"b\nc\"", "\"d\"\"\ne\"", "5\" disk", "=\"007\"", " \"f,\n\ng\"", "h;\"i");
-        CsvHeaders.Header header = new CsvHeaders.Header(0, ',');
         Random random = new Random(1);
         for (int round = 0; round < 100; round++) {
             StringBuilder csv = new StringBuilder("client_id,x,y\n");
@@ -44,19 +44,36 @@ class FilePartsTest {
             Path file = Files.writeString(
                     directory.resolve("file"),
                     csv.toString().replace("\n", List.of("\n", "\r\n", "\r").get(round % 3)));
-            List<CsvRecords.Line> rows = new ArrayList<>();
+            List<CsvTable.Row> rows = new ArrayList<>();
             int count = 0;
-            try (FileParts parts = new FileParts(ImportFile.open(file, null), header, 2)) {
+            try (FileParts parts = new FileParts(ImportFile.open(file, null), ImportText::isSessionHeader, 2)) {
                 for (; parts.hasNext(); count++) {
                     FileParts.Part part = parts.next();
-                    CsvRecords.all(part.text().lines().toList(), header).stream()
-                            .map(row -> new CsvRecords.Line(row.number() + part.offset(), row.cells()))
-                            .skip(count == 0 ? 0 : 1)
-                            .forEach(rows::add);
+                    rows.addAll(rows(part.text(), part.offset()));
                 }
             }
             assertThat(count).isEqualTo(10);
-            assertThat(rows).isEqualTo(CsvRecords.all(csv.toString().lines().toList(), header));
+            assertThat(rows).hasSize(20).isEqualTo(rows(csv.toString(), 0));
+        }
+    }
+
+    private static List<CsvTable.Row> rows(String text, int offset) {
+        List<String> lines = text.lines().toList();
+        CsvTable table = new CsvTable(lines, CsvTable.header(lines, ImportText::isSessionHeader));
+        List<CsvTable.Row> rows = new ArrayList<>();
+        for (CsvTable.Row row = table.next(); row != null; row = table.next()) {
+            rows.add(new CsvTable.Row(row.number() + offset, row.cells()));
+        }
+        return rows;
+    }
+
+    @Test
+    void aQuoteInAFileWithoutHeaderIsPlainText(@TempDir Path directory) throws IOException {
+        Path path = Files.writeString(directory.resolve("file"), "\"a\n \n\"b\"x\r\nc");
+
+        try (FileParts parts = new FileParts(ImportFile.open(path, null), UserTable::isHeader, 2)) {
+            assertThat(parts.next().text()).isEqualTo("\"a\n \n\"b\"x\n");
+            assertThat(parts.next()).isEqualTo(new FileParts.Part("c\n", 3, 4, 4));
         }
     }
 
@@ -90,7 +107,7 @@ class FilePartsTest {
         Path path = Files.writeString(directory.resolve("file"), above + "a;1\nb;2\n\nc;3\nd;4\n;\n# end\n" + repeated);
         ImportFile file = ImportFile.open(path, null);
 
-        try (FileParts parts = new FileParts(file, CsvHeaders.ofUsers(file.head()), 2)) {
+        try (FileParts parts = new FileParts(file, UserTable::isHeader, 2)) {
             assertThat(parts.next().text()).isEqualTo(above + "a;1\nb;2\n\n");
             assertThat(parts.next().text()).isEqualTo(repeated + "c;3\nd;4\n;\n# end\n" + repeated);
             assertThat(parts.hasNext()).isFalse();
@@ -102,9 +119,8 @@ class FilePartsTest {
         Path path = Files.writeString(directory.resolve("file"), "Users\nuser,password\na,1\nb,\"2\"\u00A0\n");
         ImportFile file = ImportFile.open(path, null);
 
-        try (FileParts parts = new FileParts(file, CsvHeaders.ofUsers(file.head()), 2)) {
-            assertThatThrownBy(parts::next)
-                    .hasMessageContainingAll("line 4: a quoted cell", "line 4 has a no-break space");
+        try (FileParts parts = new FileParts(file, UserTable::isHeader, 2)) {
+            assertThatThrownBy(parts::next).hasMessageContainingAll("line 4: a quoted cell", "no-break space");
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.covey.management.clients;
 
-import io.covey.admin.table.CsvHeaders;
-import io.covey.admin.table.CsvRecords;
+import io.covey.admin.table.CsvTable;
+import io.covey.admin.table.CsvTable.Header;
 import io.covey.admin.table.ImportText;
 import io.covey.api.SessionsApi.SessionTemplate;
 import io.covey.broker.operator.PreparedSession;
@@ -34,8 +34,10 @@ final class SessionFile {
     /** How many lines the first one is compared with, to detect an unknown header. */
     private static final int COMPARED_LINES = 20;
 
-    private static final String SEPARATORS = CsvHeaders.SEPARATORS;
-    private static final Pattern NOT_A_LETTER = Pattern.compile("[^\\p{L}\\p{N}]");
+    private static final String SEPARATORS = CsvTable.SEPARATORS;
+    private static final Pattern OTHER_ID_COLUMN = Pattern.compile(
+            "(device|client|thing|meter|asset)?(serial(number|no|nr)?|sn|id|identifier|name|uuid|imei|iccid|vin"
+                    + "|mac(address)?|(dev)?eui)s?|devices|clients|seriennummer|序列号|设备(id|编号|名称)");
     private static final Pattern INVISIBLE = Pattern.compile("(?! )[\\p{C}\\p{Z}]");
     private static final Pattern ROUNDED_NUMBER = Pattern.compile("\\d([.,]\\d+)?E\\+\\d+");
     private static final Pattern QOS = Pattern.compile("([12])(?:[.,]0+)?");
@@ -58,23 +60,22 @@ final class SessionFile {
 
     /** The columns and their names, without case, spaces and punctuation. */
     private enum Column {
-        CLIENT_ID(CsvHeaders.CLIENT_ID),
+        CLIENT_ID(ImportText.CLIENT_ID),
         SUBSCRIPTIONS("subscriptions?|(topic)?filters?|topics?"),
         QOS("qos"),
         EXPIRY("(session)?expiry(interval|seconds)?"),
         USER("user|username"),
         TENANT("tenant");
 
-        private final Pattern names;
+        private final String names;
 
         Column(String names) {
-            this.names = Pattern.compile(names, Pattern.CASE_INSENSITIVE);
+            this.names = names;
         }
 
         static @Nullable Column named(String name) {
-            String plain = NOT_A_LETTER.matcher(name).replaceAll("");
             return Stream.of(values())
-                    .filter(column -> column.names.matcher(plain).matches())
+                    .filter(column -> CsvTable.plain(name).matches(column.names))
                     .findFirst()
                     .orElse(null);
         }
@@ -103,7 +104,7 @@ final class SessionFile {
         try {
             file.read(ImportText.lines(text));
         } catch (ConfigurationException malformed) {
-            throw new ApiException(ImportText.explain(malformed, text.lines().iterator()) + "; no session was created");
+            throw new ApiException(ImportText.explain(malformed, text) + "; no session was created");
         }
         if (file.lines.isEmpty()) {
             throw new ApiException("the file has no client id");
@@ -123,12 +124,13 @@ final class SessionFile {
     }
 
     private void read(List<String> text) {
-        CsvHeaders.Header header = CsvHeaders.ofSessions(text);
-        if (header != null) {
-            if (text.subList(0, header.index()).stream().anyMatch(line -> !isBlank(line) && !line.startsWith("#"))) {
-                warnings.add("ignored the text above the header in line " + (header.index() + 1));
+        Header header = CsvTable.header(text, ImportText::isSessionHeader);
+        if (!header.equals(Header.NONE)) {
+            if (text.subList(0, header.number() - 1).stream()
+                    .anyMatch(line -> !isBlank(line) && !line.startsWith("#"))) {
+                warnings.add("ignored the text above the header in line " + header.number());
             }
-            readTable(CsvRecords.all(text, header));
+            readTable(new CsvTable(text, header), header.cells());
             return;
         }
         requireSubscriptions();
@@ -142,7 +144,7 @@ final class SessionFile {
 
     /** Rejects the first line of a list if it is the title of a column, and warns if it may be one. */
     private void checkForHeader(Line first) {
-        if (CsvHeaders.namesDevices(first.clientId)) {
+        if (OTHER_ID_COLUMN.matcher(CsvTable.plain(first.clientId)).matches()) {
             lines.set(
                     0,
                     new Line(
@@ -192,17 +194,14 @@ final class SessionFile {
         }
     }
 
-    private void readTable(List<CsvRecords.Line> table) {
-        List<String> header = table.get(0).cells();
+    private void readTable(CsvTable table, List<String> header) {
         Map<Column, Integer> columns = columns(header);
         if (!columns.containsKey(Column.SUBSCRIPTIONS)) {
             requireSubscriptions();
         }
-        for (CsvRecords.Line row : table) {
+        for (CsvTable.Row row = table.next(); row != null; row = table.next()) {
             List<String> cells = row.cells().stream().map(TextFile::strip).toList();
-            if (cells.stream().allMatch(String::isEmpty)
-                    || row.cells().equals(header)
-                    || cells.get(0).startsWith("#")) {
+            if (cells.get(0).startsWith("#")) {
                 continue;
             }
             Map<Column, String> values = new EnumMap<>(Column.class);
