@@ -177,10 +177,10 @@ class PreviewsTest {
         assertThat(count(preview("sessions pu-* --delete"), "messages")).isEqualTo(4);
         assertThat(count(preview("sessions pu-1* --delete"), "messages")).isZero();
         assertThat(one.post("/api/v1/clients/actions?clientId=pu-*&dryRun=true", "{\"action\": \"delete\"}"))
-                .contains("\"messages\":4");
+                .contains("\"messages\" : 4");
         assertThat(covey(0, one, "kick pu-1 --delete")).contains("(0 messages)");
         Waiting.until("one member is left", () -> one.get("/api/v1/subscriptions/groups?contains=pu/pu")
-                .contains("\"members\":1"));
+                .contains("\"members\" : 1"));
         assertThat(count(preview("client pu-2 --unsubscribe $share/pu/pu"), "messages"))
                 .isEqualTo(4);
         assertThat(count(preview("kick pu-2 --delete"), "messages")).isEqualTo(4);
