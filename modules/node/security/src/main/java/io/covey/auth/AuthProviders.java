@@ -209,6 +209,12 @@ final class AuthProviders {
                 before.replaceWith(now);
             }
         });
+        for (AuthProvider before : previous.all) {
+            // The provider of stored users has had no file, so a new file must be able to take its users over.
+            if (before instanceof PasswordFileAuthProvider stored && !previous.passwordFiles.containsValue(stored)) {
+                stored.replaceWith(common);
+            }
+        }
         nodeWideMethod(SignatureAuthProvider.class)
                 .ifPresent(now -> previous.nodeWideMethod(SignatureAuthProvider.class)
                         .filter(before -> !before.equals(now))

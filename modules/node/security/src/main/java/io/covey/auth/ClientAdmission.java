@@ -372,8 +372,9 @@ final class ClientAdmission {
             // the user.
             return !revocation.equals(PasswordFileAuthProvider.DELETED)
                     || providers.get().policy(listener).methods().stream()
-                            .anyMatch(each -> !(each instanceof PasswordFileAuthProvider
-                                    || each instanceof CertificateAuthProvider));
+                            .anyMatch(each -> each instanceof PasswordFileAuthProvider passwords
+                                    ? passwords.knows(accepted.userName())
+                                    : !(each instanceof CertificateAuthProvider));
         }
 
         @Override

@@ -14,6 +14,7 @@ import io.covey.broker.spi.Peer;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationLoader;
 import io.covey.connection.spi.AuthenticationStep;
+import io.covey.connection.spi.Credential;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.ProtocolVersion;
@@ -42,6 +43,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules of a stored user apply with every provider, and the ACL tester reports what a connection gets. */
 class StoredRulesTest implements ClusterAccounts {
@@ -184,6 +187,33 @@ class StoredRulesTest implements ClusterAccounts {
                 assertThat(allowed(renewed)).as("%s", login).containsExactly("a/b", "ann/c");
                 assertThat(allowed(connect(chain, login))).as("%s", login).containsExactly("a/b", "ann/c");
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"auth.password-file", "listeners.tcp.password-file"})
+    void aStoredUserMovesToAPasswordFileThatAReloadHasAdded(String key) throws Exception {
+        users.put("ann", new User(HASH, false, null));
+        users.put("bob", new User(HASH, false, null));
+        Path passwords = Files.writeString(
+                directory.resolve("passwords"), "ann:" + PasswordHash.of(TestLogIn.bytes("secret"), 4));
+        try (AuthenticatorChain chain =
+                open(ConfigurationLoader.load(null, Map.of(), List.of("auth.allow-anonymous=true")))) {
+            Credential moved = connect(chain, new Login("tcp", "ann", "secret")).credential();
+            Credential deleted = connect(chain, new Login("tcp", "bob", "secret")).credential();
+
+            chain.prepare(ConfigurationLoader.load(
+                            null, Map.of(), List.of("auth.allow-anonymous=true", key + "=" + passwords)))
+                    .apply();
+            users.clear();
+
+            assertThat(moved.isRenewable()).isTrue();
+            CompletableFuture<AuthenticationStep> renewal = new CompletableFuture<>();
+            chain.renew(moved, new Peer("127.0.0.1:1", "tcp", null, "ann"), renewal::complete);
+            assertThat(renewal.get(TestLogIn.PATIENCE_SECONDS, TimeUnit.SECONDS).reason())
+                    .isEqualTo(ReasonCode.SUCCESS);
+            assertThat(deleted.revocation()).isEqualTo("the user was deleted");
+            assertThat(deleted.isRenewable()).isFalse();
         }
     }
 

@@ -162,6 +162,11 @@ public final class PasswordFileAuthProvider implements AuthProvider {
         return client.namespace().isTenant() && hashOf(scoped) != null ? scoped : user;
     }
 
+    /** Returns whether a user has a stored password, or one in the file. */
+    public boolean knows(@Nullable String user) {
+        return user != null && hashOf(user) != null;
+    }
+
     /** Returns a user's effective password hash, or null for an unknown user. */
     private @Nullable String hashOf(String user) {
         ClusterAccounts.User stored = accounts.user(user);
