@@ -22,6 +22,7 @@ public final class ConfirmOptions {
     /** A scan or a move takes time in proportion to the data. The node keeps the connection alive meanwhile. */
     private static final Duration TIMEOUT = Duration.ofDays(1);
 
+    private static final Duration PROGRESS_PERIOD = Duration.ofSeconds(1);
     private static final int INCOMPLETE = 1;
 
     @Option(names = "--dry-run", description = "show what would be removed, and change nothing")
@@ -157,6 +158,7 @@ public final class ConfirmOptions {
         Map<String, Long> counts = new LinkedHashMap<>();
         try (Interruption interruption = new Interruption(first.confirm() != null)) {
             Confirmation step = first;
+            long reportedNanos = System.nanoTime();
             while (true) {
                 ApiResponse<R> response = patient.send(endpoint, request.with(step, withNewMessages));
                 String error = response.json().getString("error");
@@ -178,7 +180,10 @@ public final class ConfirmOptions {
                             + Effect.NEXT_VALID_MINUTES + " minutes with --confirm " + next);
                     throw new ConfigurationException("the command was interrupted");
                 }
-                System.err.println("covey: done so far: " + Effect.describe(counts));
+                if (System.nanoTime() - reportedNanos >= PROGRESS_PERIOD.toNanos()) {
+                    reportedNanos = System.nanoTime();
+                    System.err.println("covey: done so far: " + Effect.describe(counts));
+                }
                 step = Confirmation.of(next);
             }
         }

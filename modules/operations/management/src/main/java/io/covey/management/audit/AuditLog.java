@@ -44,6 +44,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +79,8 @@ public final class AuditLog implements Routes {
 
     private static final int VALUES_MAX = 50;
     private static final long RETRY_MILLIS = 5_000;
+    private static final long WORK_SECONDS_MAX = 30;
+    private static final String WORK = "covey.work";
     private static final String WHAT = "covey.what";
     private static final String VALUES = "covey.values";
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.management.AuditLog");
@@ -118,6 +121,11 @@ public final class AuditLog implements Routes {
     public static void addWhat(RoutingContext context, String more) {
         String what = context.get(WHAT, "");
         setWhat(context, what.isEmpty() ? more : what + "; " + more);
+    }
+
+    /** Delays the entry of a request that its caller closes until the work in flight has ended and is described. */
+    public static void awaitOnCancel(RoutingContext context, Future<?> work) {
+        context.put(WORK, work);
     }
 
     static void addValue(RoutingContext context, ChangedValue value) {
@@ -185,9 +193,18 @@ public final class AuditLog implements Routes {
             });
         } else {
             context.addEndHandler(ended -> {
-                if (!ParameterCheck.isDryRun(context)) {
-                    add(context);
+                if (ParameterCheck.isDryRun(context)) {
+                    return;
                 }
+                Future<?> work = context.get(WORK);
+                if (work == null || context.response().ended() || work.isComplete()) {
+                    add(context);
+                    return;
+                }
+                work.timeout(WORK_SECONDS_MAX, TimeUnit.SECONDS).onComplete(done -> {
+                    addWhat(context, done.succeeded() ? "cancelled" : "cancelled, and more may have been done");
+                    add(context);
+                });
             });
         }
         context.next();

@@ -145,6 +145,11 @@ final class ClientSelection implements Selection<Target> {
     }
 
     @Override
+    public boolean needsOwnRecount() {
+        return bindsNames;
+    }
+
+    @Override
     public boolean pauses() {
         return removal.isConfirmed() ? !bindsNames && removal.isSliceOver() : selected >= UNCONFIRMED_MAX;
     }

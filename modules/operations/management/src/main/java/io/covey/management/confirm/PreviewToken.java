@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param names see {@link Counts#bind}
  * @param queues see {@link Counts#addQueue}
  * @param sliceEndMillis the cluster time at which the previous slice ended, or 0 before the first
+ * @param slices the number of previous slices
  * @param after the cursor of the next slice, or null before the first
  */
 record PreviewToken(
@@ -27,6 +28,7 @@ record PreviewToken(
         long names,
         long queues,
         long sliceEndMillis,
+        int slices,
         @Nullable String after) {
 
     String encode() {
@@ -45,6 +47,6 @@ record PreviewToken(
     }
 
     PreviewToken continuing(String cursor, long nowMillis) {
-        return new PreviewToken(request, asOfMillis, counts, names, queues, nowMillis, cursor);
+        return new PreviewToken(request, asOfMillis, counts, names, queues, nowMillis, slices + 1, cursor);
     }
 }

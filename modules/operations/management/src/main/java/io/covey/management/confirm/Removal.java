@@ -12,6 +12,7 @@ import io.vertx.core.Promise;
 import io.vertx.ext.web.RoutingContext;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -37,6 +38,9 @@ public final class Removal {
     /** A confirmed request starts no page after this time, so that its caller can show the progress. */
     private static final long SLICE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** The first slices are shorter, each half as long as the next, so that an early cancellation spares the most. */
+    private static final int SHORT_SLICES = 4;
+
     /** Shorter than the usual response timeouts of clients. */
     private static final long KEEP_ALIVE_MILLIS = 2_000;
 
@@ -56,7 +60,9 @@ public final class Removal {
     private final Counts counts;
     private final Scan scan;
     private final String what;
+    private final Promise<Void> ended = Promise.promise();
     private boolean allowsNewMessages;
+    private int countedPages;
     private long sliceStartNanos = System.nanoTime();
     private @Nullable String rest;
 
@@ -98,6 +104,7 @@ public final class Removal {
                             + " minutes ago; nothing more was changed; repeat the dry run");
         }
         this.preview = token;
+        AuditLog.awaitOnCancel(context, ended.future());
     }
 
     /** Exempts the number of messages from {@link #requireCovered}. */
@@ -148,7 +155,8 @@ public final class Removal {
 
     /** Returns whether a confirmed request has run long enough for one slice. */
     public boolean isSliceOver() {
-        return preview != null && System.nanoTime() - sliceStartNanos > SLICE_NANOS;
+        return preview != null
+                && System.nanoTime() - sliceStartNanos > (SLICE_NANOS >> Math.max(0, SHORT_SLICES - preview.slices()));
     }
 
     /** Returns the cursor at which this request has stopped, or null if it has reached the end. */
@@ -216,11 +224,15 @@ public final class Removal {
         }
     }
 
-    /** Counts a selection in a dry run, and otherwise removes it page by page, starting after a cursor. */
+    /**
+     * Counts a selection in a dry run, and otherwise removes it page by page, starting after a cursor. A recount of
+     * several pages is a slice of its own, so that a caller who cancels meanwhile loses nothing.
+     */
     public <T> Future<Effect> run(Selection<T> selection, String after) {
         keepAlive();
         Future<?> surveyed = dryRun || selection.mayGrow()
                 ? survey(into -> scan.run(selection, after, () -> false, items -> {
+                    countedPages++;
                     items.forEach(item -> selection.count(item, into));
                     return Future.succeededFuture();
                 }))
@@ -229,9 +241,11 @@ public final class Removal {
             return surveyed.map(counted -> finish());
         }
         String start = Objects.requireNonNullElse(resumesAfter(), after);
-        return surveyed.compose(covered -> scan.run(selection, start, selection::pauses, items -> selection
-                        .remove(items, counts)
-                        .onComplete(removed -> audit())))
+        return surveyed.compose(covered -> countedPages > 1 && !selection.needsOwnRecount()
+                        ? Future.succeededFuture(Optional.of(start))
+                        : scan.run(selection, start, selection::pauses, items -> selection
+                                .remove(items, counts)
+                                .onComplete(removed -> audit())))
                 .map(next -> {
                     next.ifPresent(this::leaveRest);
                     return finish();
@@ -265,7 +279,7 @@ public final class Removal {
                         done::fail);
     }
 
-    /** Keeps the audit entry current, because it is written as soon as the caller closes the request. */
+    /** Keeps the audit entry current, because the request may fail in its next step. */
     private void audit() {
         AuditLog.setWhat(context, what + "; " + Effect.describe(counts.toMap()));
     }
@@ -274,10 +288,11 @@ public final class Removal {
     public Effect finish() {
         if (dryRun) {
             PreviewToken token =
-                    new PreviewToken(request, startMillis, counts.toMap(), counts.names(), counts.queues(), 0, null);
+                    new PreviewToken(request, startMillis, counts.toMap(), counts.names(), counts.queues(), 0, 0, null);
             return new Effect(counts.toMap(), scan.missing().partitions() > 0 ? null : token.encode(), null);
         }
         audit();
+        ended.tryComplete();
         if (scan.isCancelled()) {
             LOG.info("the caller has cancelled a request; path={} done={}", context.normalizedPath(), counts.toMap());
         }
@@ -294,6 +309,7 @@ public final class Removal {
 
     /** Fails the request. The error says what it had removed by then. */
     public void fail(Throwable failure) {
+        ended.tryComplete();
         boolean removedAny = !dryRun && counts.toMap().values().stream().anyMatch(count -> count > 0);
         context.fail(
                 removedAny && failure instanceof ApiException cause

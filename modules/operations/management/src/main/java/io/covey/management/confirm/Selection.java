@@ -15,6 +15,11 @@ public interface Selection<T> extends Scan.Pages<T> {
     /** Returns whether more than the preview has counted can be selected, so that a confirmation must count again. */
     boolean mayGrow();
 
+    /** Returns whether the removal depends on the recount of the same request. */
+    default boolean needsOwnRecount() {
+        return false;
+    }
+
     /** Returns whether the request ends after the current page, and leaves the rest to another one. */
     boolean pauses();
 }

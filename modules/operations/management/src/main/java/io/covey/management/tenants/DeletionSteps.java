@@ -68,11 +68,13 @@ record DeletionSteps(
                         blocking -> {
                             if (removal.isDryRun()) {
                                 respondUnchanged(blocking);
-                            } else if (!removal.scan().isCancelled()) {
+                            } else if (removal.scan().isCancelled()) {
+                                removal.finish();
+                            } else {
                                 close();
                             }
                         },
-                        reply::fail);
+                        removal::fail);
     }
 
     private Future<?> count(Counts counts) {

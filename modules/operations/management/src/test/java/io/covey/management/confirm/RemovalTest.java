@@ -40,6 +40,7 @@ class RemovalTest {
     private final CountDownLatch started = new CountDownLatch(1);
     private final CompletableFuture<Effect> finished = new CompletableFuture<>();
     private volatile int size = 35;
+    private volatile long removalMillis = 1;
     private volatile Missing missing = Missing.NONE;
 
     private final class Numbers implements Selection<Integer> {
@@ -68,10 +69,11 @@ class RemovalTest {
 
         @Override
         public Future<?> remove(List<Integer> items, Counts counts) {
-            removed.addAndGet(items.size());
-            counts.add(Effect.RETAINED, items.size());
             started.countDown();
-            return Future.succeededFuture();
+            return port.vertx.timer(removalMillis).onSuccess(elapsed -> {
+                removed.addAndGet(items.size());
+                counts.add(Effect.RETAINED, items.size());
+            });
         }
 
         @Override
@@ -123,7 +125,17 @@ class RemovalTest {
             token = slice.getString("next");
         }
 
-        assertThat(slices).containsExactly(10, 10, 10, 5);
+        assertThat(slices).containsExactly(0, 10, 10, 10, 5); // the recount of several pages removes nothing
+    }
+
+    @Test
+    void aSelectionOfOnePageNeedsOneRequest() throws Exception {
+        size = PAGE;
+
+        JsonObject slice = send(200, "confirm=" + send(200, "dryRun=true").getString("confirm"));
+
+        assertThat(slice.fieldNames()).containsExactly("counts");
+        assertThat(removed).hasValue(PAGE);
     }
 
     @Test
@@ -153,7 +165,7 @@ class RemovalTest {
         nowMillis.set(TimeUnit.MINUTES.toMillis(69));
         send(412, "confirm=" + token);
 
-        assertThat(removed).hasValue(2 * PAGE);
+        assertThat(removed).hasValue(PAGE);
     }
 
     @Test
@@ -174,7 +186,8 @@ class RemovalTest {
     }
 
     @Test
-    void closingTheRequestStopsIt() throws Exception {
+    void closingTheRequestStopsItAndTheAuditEntryCountsThePageInFlight() throws Exception {
+        removalMillis = 300;
         size = Integer.MAX_VALUE;
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port.port())) {
             socket.getOutputStream()
@@ -184,5 +197,7 @@ class RemovalTest {
         }
 
         assertThat(finished.get(30, TimeUnit.SECONDS).count(Effect.RETAINED)).isEqualTo(removed.get());
+        assertThat(port.send("GET", "/api/v1/audit", "").body())
+                .contains("deletes; " + removed.get() + " retained messages; cancelled");
     }
 }

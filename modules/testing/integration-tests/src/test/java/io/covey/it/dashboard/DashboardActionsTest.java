@@ -146,6 +146,29 @@ class DashboardActionsTest extends DashboardFixture {
     }
 
     @Test
+    void cancelWaitsForASlowSliceOfABulkActionAndReportsItsNumbers() throws Exception {
+        try (Probe probe = cluster.probe(0, Mqtt.V5)) {
+            probe.accepted(probe.connect("slow").persistent()).disconnect();
+            Waiting.until("it is offline", () -> node.isAway(probe.id("slow")));
+            browser.go("overview");
+            browser.go("clients?clientId=" + probe.id("slow"));
+            browser.awaitText(probe.id("slow"));
+            browser.find("details.bulk summary").click();
+            browser.named("Delete session").click();
+            browser.driver.executeScript(DELAY_NEXT_CONFIRMATION);
+            browser.driver.executeScript("delete window.releaseResponse");
+            submit();
+            Waiting.until(
+                    "the request is in flight",
+                    () -> Boolean.TRUE.equals(browser.driver.executeScript("return 'releaseResponse' in window")));
+            browser.named("Cancel").click();
+            Probe.elapse(2_500); // longer than Cancel waits for an action without slices
+            browser.driver.executeScript("releaseResponse(); delete window.releaseResponse");
+            closeAfter("Done for 1 client");
+        }
+    }
+
+    @Test
     void aFullGroupShowsItsDropsAndIsNotDeletedWithUncountedMessages() throws Exception {
         node.put(
                 "/api/v1/groups/jobs",
@@ -187,6 +210,7 @@ class DashboardActionsTest extends DashboardFixture {
                 browser.named("Cancel").click();
             }
             browser.awaitText("it may have done more");
+            assertThat(browser.text()).doesNotContain("The rest is unchanged");
             closeAfter("Done for at least 1 client");
         }
     }

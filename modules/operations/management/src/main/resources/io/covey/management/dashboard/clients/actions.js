@@ -70,7 +70,7 @@ export function Confirm({action, client, clients, selection = {}, given, close, 
   const targets = named?.map((id) => ({name: id, ...target('POST', `clients/${encodeURIComponent(id)}/actions`, {}, body)}))
     ?? [target('POST', 'clients/actions', Object.keys(selection).length === 0 ? {clientId: '*'} : selection, body)];
   return html`<${RemovalDialog} title=${title} targets=${targets} keeps harmless=${!DANGEROUS.includes(action)} immediate=${entered && isFormEnough}
-      endsGroups=${endsGroups} newMessages=${(endsGroups || ['end', 'move'].includes(action)) && 'withNewMessages'}
+      sliced=${!named && !selection.queued && !selection.dropped} endsGroups=${endsGroups} newMessages=${(endsGroups || ['end', 'move'].includes(action)) && 'withNewMessages'}
       examples=${(response) => response.clients} close=${close} done=${done}>
     <p>${meaning}</p>${values && html`<p>${ARGUMENTS[action][1]}: <b><${Said} text=${values[ARGUMENTS[action][0]]} /></b></p>`}<//>`;
 }

@@ -23,6 +23,7 @@ import {Dialog, Failure, Missing, Notice, Said, useWork} from './parts.js';
  * @property {boolean} [harmless] whether no message can be lost
  * @property {boolean} [endsGroups] whether counted messages are the backlogs of groups, which make a harmless action harmful
  * @property {(response: any) => boolean} [keepsMessages] whether the previewed messages still exist, as the remark explains
+ * @property {boolean} [sliced] whether every request ends soon by itself, so that Cancel can wait for its numbers
  * @property {boolean} [immediate] whether the user has confirmed already
  * @property {string} [newMessages] the parameter that also covers the messages that arrive after the dry run
  * @property {(response: any) => string[]} [examples] the names in the response of a dry run
@@ -39,7 +40,7 @@ const ERRORS_MAX = 100;
 /** A confirmed request counts again before it sends its headers. */
 const TIMEOUT_MILLIS = 60_000;
 
-/** How long Cancel waits for a slice to report its numbers. Some actions have no slices, and stop only if their request closes. */
+/** How long Cancel waits for the numbers of an action without slices, which stops only if its request closes. */
 const ABORT_MILLIS = 2_000;
 
 /** @type {Record<string, (n: number) => unknown>} */
@@ -167,7 +168,7 @@ function Outcome({run, preview, keeps, keepsMessages, obstacle, remark}) {
     .some(([kind, n]) => (run.counts[kind] ?? 0) < n && !(kind === 'messages' && run.last && keepsMessages?.(run.last)));
   const isWhole = !run.stopped && !run.failure && !unfinished && run.errors.length + run.missing.nodes.length + run.missing.partitions === 0;
   return html`<${Notice} live kind=${isWhole ? 'good' : 'warning'} title=${title}>
-      ${run.stopped && html`<div>${t('removal.stopped')}</div>`}${unfinished && html`<div>${unfinished}</div>`}
+      ${run.stopped && html`<div>${t('removal.stopped')} ${!run.isUncertain && t('removal.restUnchanged')}</div>`}${unfinished && html`<div>${unfinished}</div>`}
       ${isLess && html`<div>${t('removal.previewHad', {what: describe(Object.entries(preview.counts))})} ${isWhole && t('removal.skipped')}</div>`}
       ${run.isUncertain && html`<div>${t('removal.uncertain')}</div>`}<//>
     ${run.failure && html`<${Failure} failure=${run.failure} />`}<${Errors} tally=${run} />${run.last && remark?.(run.last)}`;
@@ -175,7 +176,7 @@ function Outcome({run, preview, keeps, keepsMessages, obstacle, remark}) {
 
 /** @param {RemovalProperties & {close: () => void}} properties */
 export function RemovalDialog(properties) {
-  const {title, targets, variant, confirm = title, keeps, harmless, endsGroups, immediate, newMessages, examples, obstacle, remark, done, close, children} = properties;
+  const {title, targets, variant, confirm = title, keeps, harmless, endsGroups, immediate, sliced, newMessages, examples, obstacle, remark, done, close, children} = properties;
   const preview = useWork(() => dryRun(targets));
   const [run, setRun] = useState(/** @type {object | null} */ (null));
   const [isOutdated, setOutdated] = useState(false);
@@ -231,7 +232,7 @@ export function RemovalDialog(properties) {
   function cancel() {
     const running = request.current;
     isStopping.current = true;
-    setTimeout(() => running.abort(), ABORT_MILLIS);
+    setTimeout(() => running.abort(), sliced ? TIMEOUT_MILLIS : ABORT_MILLIS);
   }
   useEffect(() => cancel, []);
   function stop() {

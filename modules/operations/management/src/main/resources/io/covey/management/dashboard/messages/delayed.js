@@ -63,6 +63,6 @@ export function DelayedMessages({page, parameters, mayChange}) {
     ${opened?.dialog === 'show' && html`<${Content} message=${opened.message} close=${close} />`}
     ${opened?.dialog === 'cancel' && html`<${RemovalDialog} title=${t('delayed.cancel')} targets=${[target('DELETE', `delayed/${opened.message.id}`)]}
       close=${close} done=${found.reload}><${Summary} message=${opened.message} /><//>`}
-    ${opened?.dialog === 'all' && html`<${RemovalDialog} title=${t('delayed.cancelAll')} targets=${[target('DELETE', 'delayed', query)]}
+    ${opened?.dialog === 'all' && html`<${RemovalDialog} sliced title=${t('delayed.cancelAll')} targets=${[target('DELETE', 'delayed', query)]}
       close=${close} done=${found.reload} />`}`;
 }

@@ -28,7 +28,7 @@ export function isReserved(topic) {
 }
 
 export function DeleteRetained({selection, close, done}) {
-  return html`<${RemovalDialog} title=${t('retained.deleteRetainedMessages')} confirm=${t('common.delete')} targets=${[target('DELETE', 'retained', selection)]}
+  return html`<${RemovalDialog} sliced title=${t('retained.deleteRetainedMessages')} confirm=${t('common.delete')} targets=${[target('DELETE', 'retained', selection)]}
     examples=${(response) => response.topics} close=${close} done=${done}><p>${t('retained.newSubscribersNo')}</p><//>`;
 }
 
