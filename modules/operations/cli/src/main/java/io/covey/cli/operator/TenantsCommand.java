@@ -159,15 +159,24 @@ public final class TenantsCommand extends AdminCommand {
         Outcome<TenantDeleted> outcome = confirm.send(client(), TenantsApi.DELETE, request);
         ApiResponse<TenantDeleted> response = outcome.last();
         if (outcome.dryRun()) {
-            if (!response.value().queues().isEmpty()) {
-                System.err.println("covey: nothing can be deleted until the tenant's messages have left "
-                        + printable(String.join(", ", response.value().queues())));
+            if (response.value().queues().isEmpty()) {
+                return outcome.printPreview(json());
             }
-            return outcome.printPreview(json());
+            outcome.printCounts(json());
+            System.err.println("covey: nothing can be deleted until the tenant's messages have left "
+                    + printable(String.join(", ", response.value().queues())));
+            return INCOMPLETE;
+        }
+        boolean deletedAny = outcome.slices().stream().anyMatch(slice -> slice.value().deleted() > 0);
+        if (!deletedAny && !response.value().queues().isEmpty()) {
+            System.err.println("covey: waiting up to " + IDLE_ATTEMPTS_MAX * RETRY_MILLIS / 1_000
+                    + " s for the tenant's messages to leave "
+                    + printable(String.join(", ", response.value().queues())));
         }
         for (int idle = 0; !response.value().complete() && idle < IDLE_ATTEMPTS_MAX; ) {
             Thread.sleep(RETRY_MILLIS);
             response = confirm.send(client(), TenantsApi.DELETE, request).last();
+            deletedAny |= response.value().deleted() > 0;
             idle = response.value().deleted() == 0 ? idle + 1 : 0;
         }
         TenantDeleted result = response.value();
@@ -186,7 +195,8 @@ public final class TenantsCommand extends AdminCommand {
         }
         print(
                 response,
-                "some data of " + name + " is left; retry when "
+                (deletedAny ? "some data of " + name + " is left" : "no data of " + name + " was deleted")
+                        + "; retry when "
                         + (result.queues().isEmpty()
                                 ? "its clients are disconnected"
                                 : "its messages are consumed, and its dead letters are replayed or purged (--purge-tenant)")

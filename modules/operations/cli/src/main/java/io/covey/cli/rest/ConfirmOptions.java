@@ -79,9 +79,14 @@ public final class ConfirmOptions {
 
         /** Prints the result of a dry run. Returns the exit status. */
         public int printPreview(boolean json) {
+            printCounts(json);
+            return printToken(json);
+        }
+
+        /** Prints what a dry run has counted. */
+        public void printCounts(boolean json) {
             System.out.println(
                     json ? json() : "dry run, nothing was changed; this would affect " + Effect.describe(counts));
-            return printToken(json);
         }
 
         /** Prints how to confirm a dry run. Returns the exit status. */

@@ -30,8 +30,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request to delete a tenant. It closes the tenant's topics, then checks the shared queues, and deletes only if they
- * have none of its messages, which could bring data back. Confined to the management event loop.
+ * One request to delete a tenant. It changes nothing while the shared queues have messages of the tenant, which could
+ * bring data back. Otherwise it closes the tenant's topics, checks the queues again, and deletes. Confined to the management event loop.
  *
  * @param settings null if this node's settings cannot change at runtime
  */
@@ -48,7 +48,7 @@ record DeletionSteps(
 
     void begin() {
         if (!removal.isDryRun() && !removal.isConfirmed()) {
-            close();
+            ifUnblocked(holders -> close());
             return;
         }
         removal.keepAlive();
@@ -90,6 +90,7 @@ record DeletionSteps(
     }
 
     private void respondUnchanged(List<String> blocking) {
+        Effect effect = removal.finish();
         reply.send(new TenantDeleted(
                 0,
                 false,
@@ -98,7 +99,7 @@ record DeletionSteps(
                 List.of(),
                 groups(),
                 removal.scan().missing(),
-                removal.finish()));
+                blocking.isEmpty() ? effect : new Effect(effect.counts(), null, null)));
     }
 
     private Future<QueryPage<String>> findHolders() {
@@ -127,9 +128,14 @@ record DeletionSteps(
     }
 
     private void checkQueues() {
+        ifUnblocked(holders -> resetGroups((request.purge() ? groups() : List.<String>of()).iterator(), holders));
+    }
+
+    /** Continues if no shared queue has messages of the tenant, and otherwise responds with those that have. */
+    private void ifUnblocked(Consumer<QueryPage<String>> next) {
         findHolders().onSuccess(holders -> {
             if (blocking(holders).isEmpty() && holders.missing().isEmpty()) {
-                resetGroups((request.purge() ? groups() : List.<String>of()).iterator(), holders);
+                next.accept(holders);
             } else {
                 removal.scan().addMissing(Missing.ofPartitions(holders.missing()));
                 respondUnchanged(blocking(holders));

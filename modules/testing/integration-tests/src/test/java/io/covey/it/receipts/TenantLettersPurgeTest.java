@@ -57,12 +57,14 @@ class TenantLettersPurgeTest {
             assertThat(letters(node, "groups/jobs", "clientId")).containsOnly("worker");
             assertThat(covey(2, node.process, "sinks out --purge-tenant a/b")).contains("tenant must have");
             covey(0, node.process, "tenants acme --suspend");
-            assertThat(covey(1, node.process, "tenants acme --delete")).contains("--purge-tenant");
+            assertThat(covey(1, node.process, "tenants acme --delete")).contains("no data of acme was deleted", "--purge-tenant");
+            assertThat(node.process.get("/api/v1/export")).doesNotContain("tenants.acme.deleted");
             assertThat(node.process.get("/api/v1/sessions/$tenants%2Facme%2Fapp"))
                     .as("a blocked deletion deletes nothing")
                     .contains("\"epoch\"");
-            assertThat(covey(0, node.process, "tenants acme --delete --purge --dry-run"))
-                    .contains("nothing can be deleted until", "1 session, 0 messages", "1 user");
+            assertThat(covey(1, node.process, "tenants acme --delete --purge --dry-run"))
+                    .contains("nothing can be deleted until", "1 session, 0 messages", "1 user")
+                    .doesNotContain("--confirm", "did not respond");
             assertThat(covey(0, node.process, "sinks out --purge-tenant acme --dry-run"))
                     .contains("3 dead letters");
 

@@ -305,7 +305,10 @@ class TenantsTest {
         node.post("/api/v1/tenants/former/suspend");
         Waiting.untilDone("the deletion finds the queue", () -> assertThat(node.delete("/api/v1/tenants/former"))
                 .contains("archiver"));
+        assertThat(node.post("/api/v1/tenants/former/resume")).doesNotContain("incomplete");
 
+        // A deletion leaves this state if a message arrives just before it closes the topics.
+        covey("configuration", "tenants.former.suspended=true", "tenants.former.deleted=true");
         assertThat(node.post("/api/v1/tenants/former/resume"))
                 .contains("the deletion of former is incomplete; its messages remain in archiver");
     }

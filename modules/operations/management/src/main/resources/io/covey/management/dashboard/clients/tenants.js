@@ -46,7 +46,7 @@ function QuotaUsage({usage: {quota, used, limit, reached}}) {
 /** @param {{name: string, done: () => void}} properties */
 function DeleteData({name, done}) {
   const [purge, setPurge] = useState(false);
-  /** @param {{queues: string[], complete: boolean, effect: {confirm?: string}}} response only that of a dry run has a token */
+  /** @param {{queues: string[], complete: boolean, effect: {confirm?: string}}} response only a dry run without obstacles has a token */
   const obstacle = ({queues, complete, effect}) => queues.length > 0 ? t('tenants.stillQueued', {queues: queues.join(', ')})
     : !complete && !effect.confirm && t('tenants.notComplete');
   /** @param {{users: string[], tokens: string[], groups: string[], complete: boolean}} response */

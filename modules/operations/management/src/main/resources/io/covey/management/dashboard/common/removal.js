@@ -247,7 +247,7 @@ export function RemovalDialog(properties) {
       <${Outcome} ...${properties} run=${run} preview=${found} /><button class="main" onClick=${close}>${t('common.close')}</button>`}<//>`;
   }
   const what = found && describe(Object.entries(found.counts));
-  const blocked = found && (isComplete(found) ? found.last && obstacle?.(found.last) : t('removal.incomplete'));
+  const blocked = found && (found.missing.partitions === 0 && found.last && obstacle?.(found.last) || !isComplete(found) && t('removal.incomplete'));
   /** @param {Event} event */
   function submit(event) {
     event.preventDefault();
