@@ -4,6 +4,7 @@ import io.covey.access.AccessControl;
 import io.covey.access.ClientIdentity;
 import io.covey.access.LostAccess;
 import io.covey.auth.password.ClusterAccounts;
+import io.covey.config.AuthKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ListenerKeys;
 import io.covey.config.TenantKeys;
@@ -113,9 +114,18 @@ public final class AccessPreview implements AutoCloseable {
         return loss;
     }
 
-    /** Returns whether {@link #ofSession} knows which rules apply to a session with this owner. */
-    public boolean knowsUser(@Nullable String owner) {
-        return OwnerNames.userOf(owner) != null || chain.identifiesNobody();
+    /**
+     * Returns whether {@link #ofSession} knows which rules apply to a session with this owner. If sessions are bound, only
+     * an anonymous client leaves one without an owner.
+     *
+     * @param prepared whether the session has never had a client
+     */
+    public boolean knowsUser(@Nullable String owner, boolean prepared) {
+        boolean isAnonymous = owner == null
+                && !prepared
+                && chain.allowsAnonymous()
+                && chain.configuration().get(AuthKeys.BIND_SESSIONS);
+        return isAnonymous || OwnerNames.userOf(owner) != null || chain.identifiesNobody();
     }
 
     private @Nullable String disconnection(Client client, ClientIdentity changed) {

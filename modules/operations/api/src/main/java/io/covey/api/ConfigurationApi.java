@@ -175,9 +175,10 @@ public final class ConfigurationApi {
                     long droppedMessages,
             @Doc("the sessions that have those messages") long queues,
             @Doc("up to 20 of the affected clients") List<AffectedClient> examples,
-            @Doc(
-                            "false if the time ran out, a node or partition did not respond, or the user of a session with messages is unknown; the numbers can then be too low")
-                    boolean complete,
+            @Doc("false with timedOut or unknownUsers; the numbers can then be too low") boolean complete,
+            @Doc("whether the time ran out, or a node or partition did not respond") boolean timedOut,
+            @Doc("the sessions with messages whose user is unknown, so that other rules may apply to them")
+                    long unknownUsers,
             @Doc("changed keys that can also disconnect clients or drop messages, and that the numbers do not cover")
                     List<String> notEvaluated,
             @Doc("added rules that an earlier rule shadows, and restrictions that are removed") List<String> warnings,

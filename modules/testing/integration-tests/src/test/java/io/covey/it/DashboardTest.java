@@ -373,11 +373,6 @@ class DashboardTest {
         browser.type("New password", "secret");
         browser.type("Rules", "allow publish meters/%u");
         browser.named("Save").click();
-        // The preview is incomplete if another test has left an anonymous offline session.
-        Waiting.until("the dialog has a result", () -> browser.text().matches("(?s).*(Apply the change|Close).*"));
-        if (browser.text().contains("Apply the change")) {
-            browser.named("Apply the change").click();
-        }
         browser.named("Close").click();
         browser.awaitText("allow publish meters/%u");
 

@@ -202,8 +202,12 @@ public final class ChangePreview {
         effect.examples().stream()
                 .limit(EXAMPLES_MAX)
                 .forEach(each -> lines.add(printable("  " + each.clientId() + ": " + describe(each))));
-        if (!effect.complete()) {
-            lines.add("not all clients could be examined, so more may be affected");
+        if (effect.timedOut()) {
+            lines.add("not all clients could be examined in time, so more may be affected");
+        }
+        if (effect.unknownUsers() > 0) {
+            lines.add("the user of " + count(effect.unknownUsers(), "session")
+                    + " with queued messages is unknown, so more may be affected");
         }
         if (!effect.notEvaluated().isEmpty()) {
             lines.add("the effect of these keys on clients and messages is not predicted: "

@@ -146,13 +146,16 @@ public final class PreviewRoutes implements Routes {
             }
         }
         Tally.Counts counts = total.counts();
+        boolean timedOut = !counts.complete() || !result.silent().isEmpty();
         return new ChangeEffect(
                 counts.disconnected(),
                 counts.denied(),
                 counts.messages(),
                 counts.queues(),
                 counts.examples(),
-                counts.complete() && result.silent().isEmpty(),
+                !timedOut && counts.unknownUsers() == 0,
+                timedOut,
+                counts.unknownUsers(),
                 List.copyOf(notEvaluated),
                 List.copyOf(warnings),
                 nodes,

@@ -38,9 +38,13 @@ record Proposal(
         List<String> warnings)
         implements AutoCloseable {
 
-    /** The keys whose effect on clients {@link AccessPreview} finds. */
+    /** The keys that can change which rules apply to a client. {@link AccessPreview} finds their effect. */
     private static final Pattern ACCESS_KEYS = Pattern.compile(
-            "access\\.(rules|file|open-events|allow-without-rules)|auth\\.allow-anonymous|listeners\\..+|tenancy\\.backends|tenants\\..+\\.suspended");
+            "access\\.(rules|file|open-events|allow-without-rules)|auth\\.allow-anonymous|tenancy\\.backends"
+                    + "|listeners\\..+\\.(access-file|allow-anonymous|password-file|auth-plugins|certificate-identity|tenant)");
+
+    /** The keys that can affect connected clients, but deny no queued message. */
+    private static final Pattern CONNECTION_KEYS = Pattern.compile("listeners\\..+|tenants\\..+\\.suspended");
 
     /** The other keys that can disconnect a client or drop a message that is stored already. */
     private static final Pattern NOT_EVALUATED = Pattern.compile(
@@ -92,7 +96,9 @@ record Proposal(
         boolean mayDeny = changesAcl
                 || user != null
                 || (role != null && !roleBefore.isEmpty() && !onlyGrants(roleBefore, role.rules()));
-        boolean examinesClients = mayDeny || (role != null && roleBefore.isEmpty());
+        boolean examinesClients = mayDeny
+                || (role != null && roleBefore.isEmpty())
+                || changed.stream().anyMatch(CONNECTION_KEYS.asMatchPredicate());
         if (!examinesClients) {
             access.close();
         }

@@ -107,8 +107,8 @@ final class QueueScan {
                 return Future.failedFuture("the partition did not respond");
             }
             Result.SessionDescription details = found.session();
-            if (details != null && !access.knowsUser(details.user())) {
-                tally.markIncomplete();
+            if (details != null && !access.knowsUser(details.user(), details.prepared())) {
+                tally.addUnknownUser();
             }
             return details == null
                     ? Future.succeededFuture()

@@ -13,6 +13,7 @@ final class Tally {
     private long denied;
     private long messages;
     private long queues;
+    private long unknownUsers;
     private boolean complete = true;
 
     /** The totals of one node's connections, or of the queues. */
@@ -21,6 +22,7 @@ final class Tally {
             long denied,
             long messages,
             long queues,
+            long unknownUsers,
             List<AffectedClient> examples,
             boolean complete) {}
 
@@ -60,8 +62,14 @@ final class Tally {
         denied += other.denied;
         messages += other.messages;
         queues += other.queues;
+        unknownUsers += other.unknownUsers;
         complete &= other.complete;
         other.examples.forEach(example -> add(0, 0, example));
+    }
+
+    /** Counts a session with messages whose rules are unknown, because its user is. */
+    synchronized void addUnknownUser() {
+        unknownUsers++;
     }
 
     synchronized void markIncomplete() {
@@ -69,6 +77,6 @@ final class Tally {
     }
 
     synchronized Counts counts() {
-        return new Counts(disconnected, denied, messages, queues, List.copyOf(examples), complete);
+        return new Counts(disconnected, denied, messages, queues, unknownUsers, List.copyOf(examples), complete);
     }
 }

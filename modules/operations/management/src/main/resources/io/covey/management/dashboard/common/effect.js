@@ -7,8 +7,8 @@ import {Missing, Notice, Said} from './parts.js';
 /**
  * @typedef {{clientId: string, effect: string, detail: string}} AffectedClient
  * @typedef {{disconnected: number, denied: number, droppedMessages: number, queues: number, examples: AffectedClient[],
- *     complete: boolean, notEvaluated: string[], warnings: string[], failed: {node: string, error: string}[],
- *     nodes: {node: string, changed: string[], restartRequired: string[]}[], missing: object}} ChangeEffect
+ *     complete: boolean, timedOut: boolean, unknownUsers: number, notEvaluated: string[], warnings: string[],
+ *     failed: {node: string, error: string}[], nodes: {node: string, changed: string[], restartRequired: string[]}[], missing: object}} ChangeEffect
  */
 
 const INVALID = 400;
@@ -48,7 +48,8 @@ function Effect({effect}) {
       ${disconnected > 0 && html`<div>${t('effect.disconnected', {n: disconnected})}</div>`}
       ${denied > 0 && html`<div>${t('effect.denied', {n: denied})}</div>`}
       ${droppedMessages > 0 && html`<div>${t('effect.dropped', {n: droppedMessages, queues})}</div>`}
-      ${!effect.complete && html`<div>${t('effect.incomplete')}</div>`}
+      ${effect.timedOut && html`<div>${t('effect.incomplete')}</div>`}
+      ${effect.unknownUsers > 0 && html`<div>${t('effect.unknownUsers', {n: effect.unknownUsers})}</div>`}
       ${notEvaluated.length > 0 && html`<div>${t('effect.notEvaluated', {keys: notEvaluated.join(', ')})}</div>`}
       <${ChangedKeys} nodes=${effect.nodes} /><//>`}
     ${examples.length > 0 && html`<pre tabindex="0">${examples.map((client) => html`
