@@ -63,8 +63,14 @@ record Proposal(
         Overrides.Edit edit = new Overrides.Edit(
                 before.withoutMaskedValues(Objects.requireNonNullElse(change.settings(), Map.of())),
                 reset == null ? Set.of() : state.overrides().storedKeys(reset));
-        ReloadScope after = settings.preview(edit, change.reload() != null);
-        Configuration next = after.applicable();
+        ReloadScope scope = settings.preview(edit, change.reload() != null);
+        Configuration next = scope.applicable();
+        // The other keys have been waiting since an earlier reload.
+        ReloadScope after = new ReloadScope(
+                next,
+                scope.restartRequired().stream()
+                        .filter(key -> change.reload() != null || edit.keys().contains(key))
+                        .toList());
         List<String> changed = Stream.concat(before.keys().stream(), next.keys().stream())
                 .distinct()
                 .filter(key -> ReloadScope.differs(key, before, next))
