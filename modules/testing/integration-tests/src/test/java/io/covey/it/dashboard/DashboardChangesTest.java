@@ -53,14 +53,15 @@ class DashboardChangesTest extends DashboardFixture {
         browser.go("users");
         browser.named("Add a role").click();
         browser.type("Name", "meter");
+        browser.type("Rules", "allow second/#\ndeny second/key"); // a preview would warn about these, and ask
         submit();
-        browser.awaitText("already exists");
+        browser.awaitText("meter already exists");
         browser.named("Cancel").click();
         browser.named("Add a user").click();
         browser.type("User", "ann");
         browser.type("New password", "other");
         submit();
-        browser.awaitText("already exists");
+        browser.awaitText("ann already exists");
         browser.named("Cancel").click();
         assertThat(List.of(get("roles/meter").encode(), get("users/ann").encode()))
                 .allMatch(each -> each.contains("allow publish first"));

@@ -22,6 +22,13 @@ function attributesOf(text) {
   return Object.fromEntries(linesOf(text).map((line) => line.match(/^([^=]*)=?(.*)$/).slice(1).map((part) => part.trim())));
 }
 
+/** Fails for a name that is taken, whose preview would show the effect of replacing its owner. */
+function requireNew(name, existing) {
+  if (existing.some((each) => each.name === name && !each.deleted)) {
+    throw new Error(String(t('users.nameExists', {name})));
+  }
+}
+
 function RulesField({rules = []}) {
   return html`<${Field} label=${t('acl.rules')} hint=${t('users.rulesHint')}>
     <textarea name="rules" defaultValue=${rules.join('\n')} placeholder="allow publish meters/%u/#" spellcheck=${false} /><//>`;
@@ -31,7 +38,12 @@ function RulesField({rules = []}) {
 function EditUser({user, roles, done}) {
   const [noPassword, setNoPassword] = useState(false);
   const profile = (fields, form) => ({rules: linesOf(fields.rules), roles: form.getAll('role'), attributes: attributesOf(fields.attributes)});
-  const review = (fields, form) => effectOf({user: {name: user?.name ?? fields.name, ...profile(fields, form)}});
+  async function review(fields, form) {
+    if (!user) {
+      requireNew(fields.name, (await ask(withQuery('users', {contains: fields.name, limit: PER_PAGE}))).entries);
+    }
+    return effectOf({user: {name: user?.name ?? fields.name, ...profile(fields, form)}});
+  }
   function send(fields, form) {
     const body = {password: fields.password, noPassword: noPassword || undefined, ...profile(fields, form)};
     return ask(pathOf(user?.name ?? fields.name), {method: 'PUT', body, version: user?.version, createsOnly: !user});
@@ -65,7 +77,12 @@ function UserActions({user, roles, done}) {
 function EditRole({role, done}) {
   const send = (fields) => ask(`roles/${encodeURIComponent(role?.name ?? fields.name)}`,
     {method: 'PUT', body: {rules: linesOf(fields.rules)}, version: role?.version, createsOnly: !role});
-  const review = (fields) => effectOf({role: {name: role?.name ?? fields.name, rules: linesOf(fields.rules)}});
+  async function review(fields) {
+    if (!role) {
+      requireNew(fields.name, (await ask('roles')).roles);
+    }
+    return effectOf({role: {name: role?.name ?? fields.name, rules: linesOf(fields.rules)}});
+  }
   return html`<${Change} text=${role ? t('acl.edit') : t('users.addRole')} send=${send} review=${review} done=${done}>
     ${role ? html`<p><b>${role.name}</b></p><p>${t('users.appliesInPlace')}</p>`
       : html`<${Field} label=${t('bridges.name')}><input name="name" required spellcheck=${false} /><//>`}

@@ -581,7 +581,8 @@ const messages = {
   'trace.ended': '跟踪已结束：已满五分钟，或节点已停止。请重新开始。',
 
   'users.addRole': '添加角色',
-  'users.anonymousDetail': '如需强制使用密码，请在配置文件中将 auth.allow-anonymous 设为 false，然后重启。',
+  'users.anonymousDetail': '如需强制使用密码，请在配置文件中将 auth.allow-anonymous 设为 false，然后重新加载。',
+  'users.nameExists': '{name} 已存在，因此未保存。请编辑它，或另选一个名称。',
   'users.anonymousTitle': '客户端无需密码即可连接',
   'users.clientsNoLonger': '其客户端将被断开，且不能再使用此用户名认证。它们的会话会保留。',
   'users.cluster': '集群',

@@ -582,7 +582,8 @@ const messages = {
   'trace.ended': 'The trace has ended, because five minutes have passed or the node has stopped. Start it again.',
 
   'users.addRole': 'Add a role',
-  'users.anonymousDetail': 'To require one, set auth.allow-anonymous to false in the configuration file, and restart.',
+  'users.anonymousDetail': 'To require one, set auth.allow-anonymous to false in the configuration file, and reload it.',
+  'users.nameExists': '{name} already exists, so nothing was saved. Edit it, or choose another name.',
   'users.anonymousTitle': 'Clients can connect without a password',
   'users.clientsNoLonger': 'Its clients are disconnected, and can no longer authenticate with this user name. Their sessions are kept.',
   'users.cluster': 'cluster',
