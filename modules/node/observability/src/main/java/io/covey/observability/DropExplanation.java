@@ -112,6 +112,8 @@ record DropExplanation(String reason, String limit, long value, String remedy) {
             case GROUP_ENDED ->
                 withoutLimit(reason, "Declare the group to keep its messages without members; see `covey groups`");
             case MEMBER_LOST -> withoutLimit(reason, "Give the members persistent sessions to survive a node failure");
+            case MEMBER_REJECTED ->
+                withoutLimit(reason, "Declare the group with max-deliveries to keep rejected messages as dead letters");
             case CHANNEL_FULL -> withoutLimit(reason, "Check the CPU and the network of the nodes");
             case REJECTED_BY_QUEUE ->
                 withoutLimit(reason, "The queue of a subscriber or a sink rejected them; raise its limit");

@@ -299,9 +299,9 @@ class PreviewsTest {
         assertThat(covey(0, one, "delayed --filter pd/# --cancel")).contains("cancelled: 1");
     }
 
-    private void rejectJobs(int count) throws IOException {
-        try (Wire worker = GroupClients.connect(one, Mqtt.V5, "pg-worker").subscribe("$share/pg/pg", 1)) {
-            publish("pg", count);
+    private void rejectJobs(String group, int count) throws IOException {
+        try (Wire worker = GroupClients.connect(one, Mqtt.V5, group + "-worker").subscribe("$share/" + group + "/" + group, 1)) {
+            publish(group, count);
             for (int i = 0; i < count; i++) {
                 worker.send(worker.make.acknowledge(
                         Packet.PUBACK, worker.next(Packet.PUBLISH).id(), REJECTED));
@@ -311,13 +311,26 @@ class PreviewsTest {
     }
 
     @Test
+    void rejectedJobsOfAGroupWithoutDeadLettersAreCountedAsDropped() throws Exception {
+        covey(0, one, "groups declare pj --filter pj");
+
+        rejectJobs("pj", 10);
+
+        Waiting.untilDone("the drops are counted", () -> assertThat(
+                        new JsonObject(other.get("/api/v1/subscriptions/drops")).encode())
+                .containsPattern("\\$share/pj/pj[^}]*\"dropped\":10}"));
+        assertThat(one.log()).contains("reason=member_rejected");
+        covey(0, one, "groups delete pj --force");
+    }
+
+    @Test
     void aGroupAndItsDeadLettersAreDeletedOnlyAsPreviewed() throws Exception {
         covey(0, one, "groups declare pg --filter pg --max-deliveries 1");
-        rejectJobs(3);
+        rejectJobs("pg", 3);
         awaitCounts(one, "pg", 0, 3);
         JsonObject letters = preview("groups pg --purge");
         JsonObject group = preview("groups delete pg");
-        rejectJobs(2);
+        rejectJobs("pg", 2);
         awaitCounts(one, "pg", 0, 5);
         assertThat(confirm(2, "groups delete pg --with-new-messages", group)).contains("5 dead letters instead of 3");
         assertThat(confirm(0, "groups pg --purge", letters)).contains("3 dead letters purged");

@@ -172,6 +172,11 @@ public final class ClientReceiver implements SubscribingClient, GroupMember {
     }
 
     @Override
+    public void rejected(String filter, Message message) {
+        session.drops().report(DropReport.of(filter, DropReport.Cause.MEMBER_REJECTED, 0, message));
+    }
+
+    @Override
     public void closeForPacketId() {
         session.shutDown(ReasonCode.QUOTA_EXCEEDED);
     }

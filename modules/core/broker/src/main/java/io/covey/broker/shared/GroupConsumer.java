@@ -276,6 +276,9 @@ final class GroupConsumer {
                         message, new LoanReport.Failure(message.sequence, GroupDeadLetter.Cause.REJECTED, false));
                 message.feed.report(true);
             } else {
+                if (rejected) {
+                    connection.rejected(subscription.filter(), message.message);
+                }
                 message.feed.complete(message);
             }
         }

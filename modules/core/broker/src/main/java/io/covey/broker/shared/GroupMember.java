@@ -5,6 +5,7 @@ import io.covey.broker.delivery.Receiver;
 import io.covey.bucket.model.GroupClaim;
 import io.covey.connection.delivery.LentDeliveries;
 import io.covey.connection.delivery.OutboundDeliveries;
+import io.covey.protocol.Message;
 import io.covey.routing.Subscription;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,9 @@ public interface GroupMember extends Receiver {
 
     /** Reports that the client has left a message of this group unacknowledged, and acknowledged later ones. */
     void skipped(String filter, String topic);
+
+    /** Reports a message that is lost, because the client has rejected it and its group keeps no dead letters. */
+    void rejected(String filter, Message message);
 
     /** Closes the connection, because a message that the client does not acknowledge blocks the session's own. */
     void closeForPacketId();

@@ -71,6 +71,8 @@ public record DropReport(String receiver, Cause cause, long limit, String topic,
         GROUP_ENDED(null),
         /** The node of a member of a Shared Subscription failed, and QoS 2 forbids delivery to another member. */
         MEMBER_LOST(null),
+        /** A member of a Shared Subscription without dead letters rejected the message, which forbids another delivery. */
+        MEMBER_REJECTED(null),
         /** The bucket's outbox was at its limit of entries, so messages could not return to their group. */
         OUTBOX_FULL(DropReason.OUTBOX_FULL),
         /** The message returned over bridges to the cluster that it came from. The receiver is its publisher. */

@@ -1205,7 +1205,7 @@ const messages = {
   'group.strategy': '策略',
   'group.waiting': '等待中',
   'group.waitingEstimate': '其键的积压（估计）',
-  'group.droppedHint': '自节点启动以来因容量不足、过期或被驱逐而丢弃的消息',
+  'group.droppedHint': '自节点启动以来因容量不足、过期、被驱逐或被成员拒绝而丢弃的消息',
   'subscriptions.all': '全部订阅',
   'subscriptions.backlog': '积压',
   'subscriptions.connectedMembers': '{all} 个中 {n} 个在线',

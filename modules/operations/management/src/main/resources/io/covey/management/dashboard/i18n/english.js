@@ -1206,7 +1206,7 @@ const messages = {
   'group.strategy': 'Strategy',
   'group.waiting': 'Waiting',
   'group.waitingEstimate': 'Waiting for its keys (estimate)',
-  'group.droppedHint': 'Messages that did not fit, expired or were evicted since the nodes started',
+  'group.droppedHint': 'Messages that did not fit, expired, were evicted or were rejected by a member since the nodes started',
   'subscriptions.all': 'All subscriptions',
   'subscriptions.backlog': 'Backlog',
   'subscriptions.connectedMembers': '{n} of {all} connected',
