@@ -1,6 +1,9 @@
 package io.covey.management.admin;
 
+import io.covey.access.AccessControl;
+import io.covey.access.AccessRules;
 import io.covey.access.AclHistory;
+import io.covey.access.ClientIdentity;
 import io.covey.admin.AccessWidening;
 import io.covey.admin.Overrides;
 import io.covey.admin.RecordKind;
@@ -26,6 +29,7 @@ import io.covey.config.Key;
 import io.covey.config.ManagementKeys;
 import io.covey.config.NodeKeys;
 import io.covey.config.TenantKeys;
+import io.covey.connection.spi.Permissions;
 import io.covey.management.access.AccessGuard;
 import io.covey.management.audit.AuditLog;
 import io.covey.management.audit.AuditNotes;
@@ -34,6 +38,7 @@ import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
 import io.covey.management.http.Responses;
 import io.covey.management.http.Routes;
+import io.covey.protocol.QoS;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.util.HashSet;
@@ -110,10 +115,17 @@ public final class OverrideRoutes implements Routes {
         }
     }
 
-    /** Returns whether an ACL applies to any client. */
-    public boolean hasAcl() {
-        return requests.state.access().hasNodeWideRules()
-                || requests.state.aclHistory().hasHadRules(AclHistory.ALL_CLIENTS);
+    /** Returns whether an ACL applies to any client, and no rule admits every client to a declared group. */
+    public boolean needsRuleForGroup(String filter) {
+        AccessControl access = requests.state.access();
+        if (!access.hasNodeWideRules()) {
+            return requests.state.aclHistory().hasHadRules(AclHistory.ALL_CLIENTS);
+        }
+        ClientIdentity anyone = new ClientIdentity("", null, "", Map.of());
+        AccessRules.CheckResult check = access.test(anyone, false, filter, QoS.AT_LEAST_ONCE, false);
+        return !check.allowed()
+                || check.rule().isEmpty()
+                || !access.simulate(anyone, Permissions.ALL).mayJoinForeign(filter, QoS.AT_LEAST_ONCE);
     }
 
     /** Overrides keys on all nodes. */

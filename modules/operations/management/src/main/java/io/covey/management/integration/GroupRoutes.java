@@ -194,11 +194,11 @@ public final class GroupRoutes implements Routes {
                                     .filter(Objects::nonNull)
                                     .forEach(warnings::add);
                             if (settings != null
-                                    && settings.hasAcl()
+                                    && settings.needsRuleForGroup(Namespace.local(filter))
                                     && before.stream()
                                             .noneMatch(each -> each.filter().equals(filter))) {
                                 warnings.add(
-                                        "the group's workers need the ACL rule 'allow user WORKER subscribe $share/"
+                                        "no ACL rule admits all clients to the group; each worker needs one such as 'allow user WORKER subscribe $share/"
                                                 + Namespace.shareName(filter) + "/#', besides one for its topics");
                             }
                             if (!groups.port().storable(now).equals(now)) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A preview is incomplete only if the change can affect a session that it cannot evaluate. */
+/** Previews and warnings name only what concerns the change. */
 @NullMarked
 @Timeout(120)
 @BesideOthers
@@ -34,11 +34,11 @@ class PreviewScopeTest {
     }
 
     @Test
-    void anAnonymousSessionIsEvaluatedAndOneWithoutAUserIsCounted(@TempDir Path directory) throws Exception {
+    void onlySessionsOfUnknownUsersAndGroupsWithoutARuleCauseWarnings(@TempDir Path directory) throws Exception {
         List<String> settings = List.of(
                 "auth.password-file=" + NamedClient.passwords(directory.resolve("passwords"), "ann"),
                 "auth.allow-anonymous=true",
-                "access.rules=allow all #");
+                "access.rules=allow all #, $share/open/#");
         try (ClusterProcesses nodes = ClusterProcesses.start(1, settings);
                 Probe probe = nodes.probe(0, Mqtt.V5)) {
             probe.accepted(probe.connect("anonymous").persistent())
@@ -59,6 +59,11 @@ class PreviewScopeTest {
             assertThat(covey(nodes, 1, "configuration", "access.rules=allow all day", "--dry-run"))
                     .contains("the user of 1 session with queued messages is unknown")
                     .doesNotContain("in time");
+
+            assertThat(covey(nodes, 0, "groups", "declare", "open", "--filter", "jobs/#"))
+                    .doesNotContain("ACL rule");
+            assertThat(covey(nodes, 0, "groups", "declare", "closed", "--filter", "jobs/#"))
+                    .contains("allow user WORKER subscribe $share/closed/#");
         }
     }
 }
