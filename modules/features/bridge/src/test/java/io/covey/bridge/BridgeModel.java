@@ -37,6 +37,7 @@ public final class BridgeModel implements BridgeEvents, AutoCloseable {
     public final ModelCluster cluster = new ModelCluster(time, BucketLimits.DEFAULT);
     public final ModelClient device = new ModelClient(cluster, "device");
     public final Map<Drop, Integer> dropped = new EnumMap<>(Drop.class);
+    public final Map<Drop, Integer> deadLettered = new EnumMap<>(Drop.class);
     public ProtocolVersion version = ProtocolVersion.V5;
     public BridgeSettings.Retained retained = new BridgeSettings.Retained(true, true, true);
     public BridgeSettings.Limits limits = new BridgeSettings.Limits(0, QoS.EXACTLY_ONCE, 0, 0, 30);
@@ -162,6 +163,11 @@ public final class BridgeModel implements BridgeEvents, AutoCloseable {
     @Override
     public void dropped(boolean out, Drop reason) {
         dropped.merge(reason, 1, Integer::sum);
+    }
+
+    @Override
+    public void deadLettered(Drop reason) {
+        deadLettered.merge(reason, 1, Integer::sum);
     }
 
     @Override

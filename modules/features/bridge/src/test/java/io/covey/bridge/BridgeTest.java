@@ -66,6 +66,11 @@ class BridgeTest {
         }
 
         @Override
+        public void deadLettered(Drop reason) {
+            events.add("dead letter " + reason);
+        }
+
+        @Override
         public void retried() {}
 
         @Override

@@ -56,7 +56,13 @@ public final class BridgeMetrics {
         (out ? copiedOut : copiedIn).increment();
     }
 
-    /** Counts a message that the bridge did not forward. */
+    /** Counts a message that the bridge has moved to its dead-letter queue. */
+    public void deadLettered(Enum<?> reason) {
+        meters.counter(Metric.BRIDGE_DEAD_LETTERED, bridge, reason.name().toLowerCase(Locale.ROOT))
+                .increment();
+    }
+
+    /** Counts a message that the bridge has neither forwarded nor kept. */
     public void dropped(boolean out, Enum<?> reason) {
         meters.counter(
                         Metric.BRIDGE_DROPPED,

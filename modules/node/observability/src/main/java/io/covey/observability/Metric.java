@@ -71,15 +71,22 @@ public enum Metric {
     BRIDGE_DROPPED(
             Kind.COUNTER,
             "covey_bridge_dropped_total",
-            "messages that a bridge did not forward",
+            "messages that a bridge has neither forwarded nor kept as dead letters",
             "`refused`: rejected permanently. `too_large`: above the remote broker's limit. `unacknowledged`:"
                     + " the remote broker closed the connection or never responded. `invalid`: the mapped topic is"
-                    + " invalid. `no_rule`: queued under earlier rules. Outgoing QoS 1 and 2 messages with these reasons"
-                    + " are in the dead-letter queue. `expired`: expired during retries. `slow`: QoS 0 that the remote"
+                    + " invalid. `no_rule`: queued under earlier rules. `dead_letters_full`: the dead-letter queue was"
+                    + " at its limit. `expired`: expired during retries. `slow`: QoS 0 that the remote"
                     + " broker did not read in time. `loop` (returned to this cluster) and `duplicate` (overlapping"
                     + " rules) are not losses.",
             "bridge",
             "direction",
+            "reason"),
+    BRIDGE_DEAD_LETTERED(
+            Kind.COUNTER,
+            "covey_bridge_dead_lettered_total",
+            "outgoing QoS 1 and 2 messages moved to a bridge's dead-letter queue",
+            "The reasons are those of `covey_bridge_dropped_total`.",
+            "bridge",
             "reason"),
     BRIDGE_RETRIES(
             Kind.COUNTER,

@@ -108,6 +108,7 @@ class PrometheusTest {
                 "covey_bridge_connected", // BridgeStoryTest
                 "covey_bridge_messages_total",
                 "covey_bridge_dropped_total",
+                "covey_bridge_dead_lettered_total",
                 "covey_bridge_retries_total",
                 "covey_bridge_reordered_total",
                 "covey_bridge_dead_letters", // BridgeRejectionsTest

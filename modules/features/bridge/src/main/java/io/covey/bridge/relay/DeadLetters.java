@@ -182,7 +182,7 @@ public final class DeadLetters implements LocalSession.Listener {
 
     private void report(DeadLetter letter, String statement) {
         Message message = letter.delivery.message();
-        log.count(true, letter.reason);
+        log.countDeadLetter(letter.reason);
         log.warn(
                 statement,
                 BridgeLog.MESSAGE_LINES,
@@ -195,6 +195,7 @@ public final class DeadLetters implements LocalSession.Listener {
 
     private void reportOverflow(long dropped) {
         for (long i = 0; i < dropped; i++) {
+            log.count(true, BridgeEvents.Drop.DEAD_LETTERS_FULL);
             log.warn(
                     "bridge dropped a message from its full dead-letter queue",
                     1,

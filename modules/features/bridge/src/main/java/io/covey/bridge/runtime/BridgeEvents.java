@@ -21,7 +21,9 @@ public interface BridgeEvents {
         /** The message expired while the remote broker was rejecting messages or not reading. */
         EXPIRED,
         /** The message had QoS 0, and the remote broker is a slow consumer. */
-        SLOW
+        SLOW,
+        /** The dead-letter queue was at its limit. */
+        DEAD_LETTERS_FULL
     }
 
     /** Reports that the bridge has connected to or disconnected from its remote broker. */
@@ -30,8 +32,11 @@ public interface BridgeEvents {
     /** Reports a forwarded message: acknowledged by the receiving broker, or sent at QoS 0. */
     void copied(boolean out);
 
-    /** Reports a message that was not forwarded. */
+    /** Reports a message that was neither forwarded nor kept. */
     void dropped(boolean out, Drop reason);
+
+    /** Reports an outgoing message that was moved to the dead-letter queue. */
+    void deadLettered(Drop reason);
 
     /** Reports that the remote broker rejected a message temporarily, and that the bridge will retry it. */
     void retried();

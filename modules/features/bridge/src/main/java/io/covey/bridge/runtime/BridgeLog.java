@@ -68,6 +68,11 @@ public final class BridgeLog {
         noteLoss();
     }
 
+    /** Counts a message that was moved to the dead-letter queue, and is therefore not lost; the caller logs it. */
+    public void countDeadLetter(BridgeEvents.Drop reason) {
+        events.deadLettered(reason);
+    }
+
     public void noteLoss() {
         recentLossUntilMillis = loop.monotonicMillis() + RECENT_MILLIS;
     }

@@ -201,7 +201,8 @@ class RejectedMessagesTest {
         assertThat(model.copiedOut).isEqualTo(19);
         assertThat(model.deadLetters()).containsExactly("5");
         assertThat(model.bridge.state().deadLetters()).isEqualTo(1);
-        assertThat(model.bridge.state().droppedRecently()).isTrue();
+        assertThat(model.bridge.state().droppedRecently()).isFalse();
+        assertThat(model.dropped).isEmpty();
         assertThat(model.log()).contains("dead-letter queue; name=hub topic=x/a", BridgeLog.code(reason));
 
         model.crash();
@@ -226,7 +227,7 @@ class RejectedMessagesTest {
         assertThat(remote.payloads()).isEqualTo(withoutBad(numbers));
         assertThat(model.deadLetters()).containsExactly("5");
         assertThat(remote.connectMillis).hasSize(2 + RejectionTrial.FAILURES_MAX);
-        assertThat(model.dropped).isEqualTo(Map.of(BridgeEvents.Drop.UNACKNOWLEDGED, 1));
+        assertThat(model.deadLettered).isEqualTo(Map.of(BridgeEvents.Drop.UNACKNOWLEDGED, 1));
     }
 
     @Test
@@ -280,7 +281,7 @@ class RejectedMessagesTest {
 
         assertThat(remote.payloads()).containsExactly("valid");
         assertThat(model.deadLetters()).containsExactly("empty");
-        assertThat(model.dropped).isEqualTo(Map.of(BridgeEvents.Drop.INVALID, 1));
+        assertThat(model.deadLettered).isEqualTo(Map.of(BridgeEvents.Drop.INVALID, 1));
     }
 
     @Test
@@ -295,6 +296,7 @@ class RejectedMessagesTest {
 
         assertThat(remote.payloads()).containsExactly("good");
         assertThat(model.deadLetters()).hasSize(3);
+        assertThat(model.dropped).isEqualTo(Map.of(BridgeEvents.Drop.DEAD_LETTERS_FULL, 1));
         assertThat(model.log())
                 .contains("WARN bridge offered a message to its full dead-letter queue")
                 .contains("WARN bridge dropped a message from its full dead-letter queue");

@@ -262,6 +262,11 @@ public final class NodeBridges {
             }
 
             @Override
+            public void deadLettered(Drop reason) {
+                metrics.deadLettered(reason);
+            }
+
+            @Override
             public void retried() {
                 metrics.retried();
             }
