@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -60,6 +61,15 @@ class MessageIdTest {
                 .as("update ExternalCause after rewording a cause")
                 .allMatch(cause ->
                         Stream.of(cause.template().split("\\{\\w+}", -1)).allMatch(code::contains));
+    }
+
+    @Test
+    void everyFailedTlsHandshakeHasAnId() throws IOException {
+        String source = Files.readString(Path.of("../wire/src/main/java/io/covey/wire/tls/HandshakeFailure.java"));
+
+        assertThat(Pattern.compile("\"(the [^\"]+)\"").matcher(source).results().map(cause -> cause.group(1)))
+                .hasSizeGreaterThan(10)
+                .allMatch(cause -> !MessageId.of(cause).id().isEmpty());
     }
 
     private static String idOfRejectedFilter(String filter) {
