@@ -200,7 +200,8 @@ class StoredRulesTest implements ClusterAccounts {
         try (AuthenticatorChain chain =
                 open(ConfigurationLoader.load(null, Map.of(), List.of("auth.allow-anonymous=true")))) {
             Credential moved = connect(chain, new Login("tcp", "ann", "secret")).credential();
-            Credential deleted = connect(chain, new Login("tcp", "bob", "secret")).credential();
+            Credential deleted =
+                    connect(chain, new Login("tcp", "bob", "secret")).credential();
 
             chain.prepare(ConfigurationLoader.load(
                             null, Map.of(), List.of("auth.allow-anonymous=true", key + "=" + passwords)))

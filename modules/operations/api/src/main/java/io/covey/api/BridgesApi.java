@@ -45,7 +45,8 @@ public final class BridgesApi {
     public record BridgeCounts(
             long copiedOut,
             long copiedIn,
-            @Doc("the number of messages that the bridge or its queue has dropped, without dead letters") long dropped) {
+            @Doc("the number of messages that the bridge or its queue has dropped, without dead letters")
+                    long dropped) {
         public BridgeCounts plus(BridgeCounts other) {
             return new BridgeCounts(copiedOut + other.copiedOut, copiedIn + other.copiedIn, dropped + other.dropped);
         }

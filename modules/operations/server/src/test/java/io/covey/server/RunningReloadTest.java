@@ -111,10 +111,12 @@ class RunningReloadTest {
             assertThat(List.of(
                             JsonObject.of("settings", JsonObject.of("mqtt.queue.messages", "100")),
                             JsonObject.of("role", JsonObject.of("name", "meter", "rules", List.of("allow publish a")))))
-                    .allSatisfy(change -> assertThat(node.api("POST", "preview", change).encode())
+                    .allSatisfy(change -> assertThat(
+                                    node.api("POST", "preview", change).encode())
                             .contains("\"restartRequired\":[]"));
             node.edit("mqtt.session.expiry.max=2");
-            assertThat(node.api("POST", "preview", JsonObject.of("reload", "local")).encode())
+            assertThat(node.api("POST", "preview", JsonObject.of("reload", "local"))
+                            .encode())
                     .contains("\"restartRequired\":[\"mqtt.session.expiry.max\"]");
         }
     }

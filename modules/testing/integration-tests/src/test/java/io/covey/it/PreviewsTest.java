@@ -300,7 +300,8 @@ class PreviewsTest {
     }
 
     private void rejectJobs(String group, int count) throws IOException {
-        try (Wire worker = GroupClients.connect(one, Mqtt.V5, group + "-worker").subscribe("$share/" + group + "/" + group, 1)) {
+        try (Wire worker =
+                GroupClients.connect(one, Mqtt.V5, group + "-worker").subscribe("$share/" + group + "/" + group, 1)) {
             publish(group, count);
             for (int i = 0; i < count; i++) {
                 worker.send(worker.make.acknowledge(

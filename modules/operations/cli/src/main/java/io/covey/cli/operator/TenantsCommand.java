@@ -167,7 +167,8 @@ public final class TenantsCommand extends AdminCommand {
                     + printable(String.join(", ", response.value().queues())));
             return INCOMPLETE;
         }
-        boolean deletedAny = outcome.slices().stream().anyMatch(slice -> slice.value().deleted() > 0);
+        boolean deletedAny =
+                outcome.slices().stream().anyMatch(slice -> slice.value().deleted() > 0);
         if (!deletedAny && !response.value().queues().isEmpty()) {
             System.err.println("covey: waiting up to " + IDLE_ATTEMPTS_MAX * RETRY_MILLIS / 1_000
                     + " s for the tenant's messages to leave "

@@ -38,6 +38,7 @@ class PreviewScopeTest {
         List<String> settings = List.of(
                 "auth.password-file=" + NamedClient.passwords(directory.resolve("passwords"), "ann"),
                 "auth.allow-anonymous=true",
+                "cluster.backup-count=0",
                 "access.rules=allow all #, $share/open/#");
         try (ClusterProcesses nodes = ClusterProcesses.start(1, settings);
                 Probe probe = nodes.probe(0, Mqtt.V5)) {

@@ -57,7 +57,8 @@ class TenantLettersPurgeTest {
             assertThat(letters(node, "groups/jobs", "clientId")).containsOnly("worker");
             assertThat(covey(2, node.process, "sinks out --purge-tenant a/b")).contains("tenant must have");
             covey(0, node.process, "tenants acme --suspend");
-            assertThat(covey(1, node.process, "tenants acme --delete")).contains("no data of acme was deleted", "--purge-tenant");
+            assertThat(covey(1, node.process, "tenants acme --delete"))
+                    .contains("no data of acme was deleted", "--purge-tenant");
             assertThat(node.process.get("/api/v1/export")).doesNotContain("tenants.acme.deleted");
             assertThat(node.process.get("/api/v1/sessions/$tenants%2Facme%2Fapp"))
                     .as("a blocked deletion deletes nothing")
