@@ -161,14 +161,16 @@ function Examples({names, total}) {
 function Outcome({run, preview, keeps, keepsMessages, obstacle, remark}) {
   const done = Object.entries(run.counts).filter(([, n]) => n > 0);
   const what = run.isUncertain ? t('removal.atLeast', {what: describe(done)}) : describe(done);
-  const title = run.isUncertain && done.length === 0 ? t('removal.unknown') : keeps ? t('removal.doneFor', {what}) : t('removal.deleted', {what});
+  const title = done.length === 0 && run.isUncertain ? t('removal.unknown')
+    : done.length === 0 && run.stopped ? t('removal.unchanged')
+      : keeps ? t('removal.doneFor', {what}) : t('removal.deleted', {what});
   const unfinished = run.last && obstacle?.(run.last);
   // The deletion of a tenant counts records, which do not compare with the kinds of its dry run.
   const isLess = !('records' in run.counts) && Object.entries(preview.counts)
     .some(([kind, n]) => (run.counts[kind] ?? 0) < n && !(kind === 'messages' && run.last && keepsMessages?.(run.last)));
   const isWhole = !run.stopped && !run.failure && !unfinished && run.errors.length + run.missing.nodes.length + run.missing.partitions === 0;
   return html`<${Notice} live kind=${isWhole ? 'good' : 'warning'} title=${title}>
-      ${run.stopped && html`<div>${t('removal.stopped')} ${!run.isUncertain && t('removal.restUnchanged')}</div>`}${unfinished && html`<div>${unfinished}</div>`}
+      ${run.stopped && html`<div>${t('removal.stopped')} ${!run.isUncertain && done.length > 0 && t('removal.restUnchanged')}</div>`}${unfinished && html`<div>${unfinished}</div>`}
       ${isLess && html`<div>${t('removal.previewHad', {what: describe(Object.entries(preview.counts))})} ${isWhole && t('removal.skipped')}</div>`}
       ${run.isUncertain && html`<div>${t('removal.uncertain')}</div>`}<//>
     ${run.failure && html`<${Failure} failure=${run.failure} />`}<${Errors} tally=${run} />${run.last && remark?.(run.last)}`;

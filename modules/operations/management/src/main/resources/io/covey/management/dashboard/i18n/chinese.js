@@ -1401,6 +1401,7 @@ const messages = {
   'removal.doneFor': '已处理：{what}',
   'removal.deleted': '已删除：{what}',
   'removal.stopped': '你已取消操作。',
+  'removal.unchanged': '未做任何更改',
   'removal.restUnchanged': '其余部分未更改。',
   'removal.previewHad': '预览时的数量为：{what}。',
   'removal.skipped': '其余部分此后已变化或已不存在。',

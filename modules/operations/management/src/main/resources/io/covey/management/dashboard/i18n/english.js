@@ -1402,6 +1402,7 @@ const messages = {
   'removal.doneFor': 'Done for {what}',
   'removal.deleted': 'Deleted {what}',
   'removal.stopped': 'You cancelled the action.',
+  'removal.unchanged': 'Nothing was changed',
   'removal.restUnchanged': 'The rest is unchanged.',
   'removal.previewHad': 'The preview had counted {what}.',
   'removal.skipped': 'The others have changed or are gone since then.',
