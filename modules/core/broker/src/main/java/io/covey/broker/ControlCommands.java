@@ -1,12 +1,10 @@
 package io.covey.broker;
 
 import io.covey.broker.lane.Lanes;
-import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.BucketGateway;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.control.BucketCommands;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,14 +16,12 @@ final class ControlCommands implements BucketCommands {
     private final Lanes lanes;
     private final BucketGateway gateway;
     private final OutboxDelivery outbox;
-    private final ShardStatus status;
     private final Map<Integer, WillBacklog> wills = new HashMap<>();
 
-    ControlCommands(Lanes lanes, BucketGateway gateway, OutboxDelivery outbox, ShardStatus status) {
+    ControlCommands(Lanes lanes, BucketGateway gateway, OutboxDelivery outbox) {
         this.lanes = lanes;
         this.gateway = gateway;
         this.outbox = outbox;
-        this.status = status;
     }
 
     @Override
@@ -65,9 +61,7 @@ final class ControlCommands implements BucketCommands {
 
     @Override
     public void publishWills(int partition, long createdBeforeMillis) {
-        if (status.hasFormat(FormatVersion.WILL_BACKLOGS)) {
-            wills.computeIfAbsent(partition, first -> new WillBacklog(partition, lanes, outbox))
-                    .publish(createdBeforeMillis);
-        }
+        wills.computeIfAbsent(partition, first -> new WillBacklog(partition, lanes, outbox))
+                .publish(createdBeforeMillis);
     }
 }

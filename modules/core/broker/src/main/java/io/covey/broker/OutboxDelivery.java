@@ -6,7 +6,6 @@ import io.covey.broker.delivery.MoveDelivery;
 import io.covey.broker.event.EventPublisher;
 import io.covey.broker.lane.Lane;
 import io.covey.broker.lane.Lanes;
-import io.covey.broker.shared.LegacyGroups;
 import io.covey.broker.will.WillDelivery;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeclarationCommand;
@@ -39,7 +38,6 @@ final class OutboxDelivery {
     private final Lanes lanes;
     private final HintRouter hints;
     private final MoveDelivery moves;
-    private final LegacyGroups legacy;
     private final WillDelivery wills;
     private final DelayedPublisher delayed;
     private final EventPublisher.Pages eventPages;
@@ -60,7 +58,6 @@ final class OutboxDelivery {
             Lanes lanes,
             HintRouter hints,
             MoveDelivery moves,
-            LegacyGroups legacy,
             WillDelivery wills,
             DelayedPublisher delayed,
             EventPublisher.Pages eventPages) {
@@ -69,7 +66,6 @@ final class OutboxDelivery {
         this.lanes = lanes;
         this.hints = hints;
         this.moves = moves;
-        this.legacy = legacy;
         this.wills = wills;
         this.delayed = delayed;
         this.eventPages = eventPages;
@@ -117,8 +113,8 @@ final class OutboxDelivery {
             wills.publish(partition, entry.number(), origin, will, () -> done(key), () -> leave(key));
         } else if (entry.effect() instanceof OutboxEffect.TransferToSession over) {
             handOver(partition, entry.number(), origin, over);
-        } else if (entry.effect() instanceof OutboxEffect.OfferToConnection offer) {
-            legacy.lend(partition, entry, offer, () -> done(key));
+        } else if (entry.effect() instanceof OutboxEffect.OfferToConnection) {
+            done(key); // from data of Covey 0.1; its connection has closed, so the group takes the message back
         } else if (entry.effect() instanceof OutboxEffect.ReturnToGroup back) {
             Command command = new SharedCommand.ReturnToGroup(
                     back.filter(), back.clientId(), back.incarnation(), back.messages(), back.left(), origin);

@@ -20,7 +20,6 @@ import io.covey.broker.event.EventInterest;
 import io.covey.broker.event.EventPublisher;
 import io.covey.broker.event.EventReports;
 import io.covey.broker.lane.Lanes;
-import io.covey.broker.legacy.Format8Groups;
 import io.covey.broker.link.Channels;
 import io.covey.broker.memory.ClientMemory;
 import io.covey.broker.memory.ShardMemory;
@@ -75,7 +74,6 @@ import io.covey.broker.session.WireOutput;
 import io.covey.broker.shared.GroupCommands;
 import io.covey.broker.shared.GroupConsumers;
 import io.covey.broker.shared.GroupMember;
-import io.covey.broker.shared.LegacyGroups;
 import io.covey.broker.shared.SharedFanOut;
 import io.covey.broker.shared.SharedMemberships;
 import io.covey.broker.sink.SinkAppends;
@@ -158,7 +156,6 @@ final class Shard implements ShardLifecycle {
     private final Reconciler reconciler;
     private final RetainedReads retainedReads;
     private final RetainedWrites retainedWrites;
-    private final LegacyGroups legacy;
     private final GroupConsumers consumers;
     private final SinkAppends sinkAppends;
     private final TrackedPublishes tracked;
@@ -232,34 +229,18 @@ final class Shard implements ShardLifecycle {
         this.retainedWrites = new RetainedWrites(status, lanes, tenants, drops);
 
         SpreadAppends spread = new SpreadAppends(loop, status, lanes);
-        RouteCache routes = new RouteCache(self, state, lanes, settings.shared(), spread);
+        RouteCache routes = new RouteCache(self, state, lanes, spread);
         this.consumers = new GroupConsumers(self, loop, clock, status, state, link, lanes, hints, settings.shared());
-        this.legacy = new Format8Groups(self, loop, lanes, channels, this::receiverOf, subscriptions);
         this.shared = new SharedFanOut(
-                self,
-                loop,
-                drops,
-                legacy,
-                channels,
-                subscriptions,
-                settings.shared(),
-                (topic, above0) -> routes.destinations(topic, above0).shared());
+                self, loop, drops, channels, subscriptions, settings.shared(), topic -> routes.destinations(
+                                topic, false)
+                        .shared());
         this.tracked = new TrackedPublishes(loop, status, lanes, routes, channels::whenReceived, this::fullSink);
         this.sinkAppends = new SinkAppends(state, tracing, lanes, hints, tracked::rejects);
         DispatchedWills dispatchedWills = new DispatchedWills(loop, channels, recent);
         BroadcastThrottle broadcasts = new BroadcastThrottle(loop, status, channels, events, lanes.count());
         FanOut fanOut = new FanOut(
-                routes,
-                lanes,
-                channels,
-                local,
-                shared,
-                legacy,
-                spread,
-                hints,
-                sinkAppends,
-                dispatchedWills,
-                broadcasts);
+                routes, lanes, channels, local, shared, spread, hints, sinkAppends, dispatchedWills, broadcasts);
         PublishPath path = new PublishPath(clock, routes, retainedWrites, broadcasts, fanOut);
         this.publishing = new InternalPublisher.Context(loop, status, tracing, drops, path);
         PublishFeatures features = new PublishFeatures(
@@ -282,7 +263,6 @@ final class Shard implements ShardLifecycle {
                 lanes,
                 hints,
                 moves,
-                legacy,
                 new WillDelivery(wills, willQueues, dispatchedWills),
                 delayedPublisher,
                 EventPublisher.pages(publishing, admission, eventInterest, loop::wallMillis));
@@ -291,7 +271,7 @@ final class Shard implements ShardLifecycle {
         this.sessionLookup = new SessionLookup(self, loop, status, link, lanes, registry);
         this.scatterGather = new ScatterGather(self, loop, status, link, state);
         this.statistics = new StatisticsExchange(link, state);
-        IncomingPublishes incoming = new IncomingPublishes(loop, status, clock, channels, local, shared, legacy);
+        IncomingPublishes incoming = new IncomingPublishes(loop, status, clock, channels, local, shared);
         this.inbox = new ShardInbox(
                 status,
                 hints,
@@ -303,7 +283,7 @@ final class Shard implements ShardLifecycle {
                 scatterGather,
                 statistics,
                 tenantMonitor);
-        this.buckets = new ControlCommands(lanes, ports.gateway, outbox, status);
+        this.buckets = new ControlCommands(lanes, ports.gateway, outbox);
         this.shutdown = new ShardShutdown(loop, status, registry, lanes, channels, outbox, this::release);
         this.parts = new WiredParts(ports);
     }
@@ -395,7 +375,7 @@ final class Shard implements ShardLifecycle {
     }
 
     RankingPort ranking(List<LocalClients> all) {
-        return new RankingPort(all, queries(), status, state);
+        return new RankingPort(all, queries(), status);
     }
 
     DelayedPort delayed() {
@@ -419,7 +399,7 @@ final class Shard implements ShardLifecycle {
     }
 
     OperatorChanges changes() {
-        return new OperatorChanges(loop, status, limits, lanes, retainedReads, hints, moves, clients(), tenants);
+        return new OperatorChanges(loop, status, limits, lanes, retainedReads, moves, clients(), tenants);
     }
 
     private BucketQueries queries() {
@@ -427,11 +407,6 @@ final class Shard implements ShardLifecycle {
     }
 
     // Callbacks of components.
-
-    private @Nullable Receiver receiverOf(String clientId) {
-        ShardConnection connection = registry.current(clientId);
-        return connection == null ? null : connection.receiver();
-    }
 
     private boolean hasEarlierConnection(String clientId) {
         return ownership.hasEarlierConnection(clientId);
@@ -471,7 +446,7 @@ final class Shard implements ShardLifecycle {
             this.leaseMillis = settings.membership().leaseMillis();
             this.monitor = new DeliveryMonitor(loop, clock, events, settings.maintenance());
 
-            this.groups = new GroupCommands(self, lanes, settings.shared(), limits, legacy);
+            this.groups = new GroupCommands(self, lanes, settings.shared(), limits);
             this.table = new ShardSubscriptions(
                     self,
                     loop,

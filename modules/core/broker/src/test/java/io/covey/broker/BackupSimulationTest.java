@@ -72,16 +72,7 @@ class BackupSimulationTest {
         }
 
         Set<Class<?>> effects = new HashSet<>(List.of(OutboxEffect.class.getPermittedSubclasses()));
-        effects.remove(
-                format < FormatVersion.GROUP_LOANS
-                        ? OutboxEffect.UpdateGroup.class
-                        : OutboxEffect.OfferToConnection.class);
-        if (format < FormatVersion.DECLARED_GROUPS) {
-            effects.remove(OutboxEffect.StoreDeadLetter.class);
-        }
-        if (format < FormatVersion.OUTBOX_MOVES) {
-            effects.remove(OutboxEffect.MoveMessages.class);
-        }
+        effects.remove(OutboxEffect.OfferToConnection.class); // only Covey 0.1 has created these
         assertThat(inTransit).isEqualTo(effects);
     }
 
@@ -124,11 +115,9 @@ class BackupSimulationTest {
             this.pauses = pauses;
             publisher = client().connect("publisher-" + seed, true, 0);
             consumer("reader", EXPIRY_SECONDS).subscribe("plain", QoS.EXACTLY_ONCE);
-            if (format >= FormatVersion.OUTBOX_MOVES) {
-                TestClient replaced = client().connect("replaced", false, EXPIRY_SECONDS);
-                replaced.subscribe("moved", QoS.EXACTLY_ONCE);
-                replaced.disconnect();
-            }
+            TestClient replaced = client().connect("replaced", false, EXPIRY_SECONDS);
+            replaced.subscribe("moved", QoS.EXACTLY_ONCE);
+            replaced.disconnect();
             consumer("monitor", EXPIRY_SECONDS).subscribe("$events/client_disconnected", QoS.AT_LEAST_ONCE);
             WORKERS.forEach(
                     id -> consumer(id, EXPIRY_SECONDS).subscribe("$share/g" + seed + "/jobs", QoS.EXACTLY_ONCE));
@@ -190,14 +179,10 @@ class BackupSimulationTest {
                     String payload = topic + " " + published.size();
                     published.put(publisher.publish(topic, payload, QoS.EXACTLY_ONCE), payload);
                 }
-                if (cluster.buckets.format >= FormatVersion.DECLARED_GROUPS) {
-                    rejectJobs();
-                }
-                if (cluster.buckets.format >= FormatVersion.OUTBOX_MOVES) {
-                    String payload = "moved " + published.size();
-                    published.put(publisher.publish("moved", payload, QoS.EXACTLY_ONCE), payload);
-                    nodes.get(step % 2).node.moveQueue("replaced", "reader", outcome -> {});
-                }
+                rejectJobs();
+                String payload = "moved " + published.size();
+                published.put(publisher.publish("moved", payload, QoS.EXACTLY_ONCE), payload);
+                nodes.get(step % 2).node.moveQueue("replaced", "reader", outcome -> {});
                 TestClient device = devices.remove("device-" + random.nextInt(100));
                 if (device != null) {
                     device.breakConnection();
@@ -231,12 +216,11 @@ class BackupSimulationTest {
                     .forEach(received -> expected.add(Objects.requireNonNull(published.get(received.packetId()))));
             List<Integer> partitions = new ArrayList<>(
                     IntStream.range(0, TestCluster.PARTITIONS).boxed().toList());
-            if (cluster.loans()) { // a member whose session ends notifies its group
-                TestClient leaving = client().connect("leaving", true, 1);
-                leaving.subscribe("$share/idle/none", QoS.AT_LEAST_ONCE);
-                client().packet(new Connect(
-                        ProtocolVersion.V5, false, true, 60, Properties.EMPTY, "leaving", null, null, null));
-            }
+            // A member whose session ends notifies its group.
+            TestClient leaving = client().connect("leaving", true, 1);
+            leaving.subscribe("$share/idle/none", QoS.AT_LEAST_ONCE);
+            client().packet(new Connect(
+                    ProtocolVersion.V5, false, true, 60, Properties.EMPTY, "leaving", null, null, null));
             Collections.shuffle(partitions, random);
             for (int partition : partitions) {
                 BackupPause pause = new BackupPause(TestCluster.PARTITIONS, nowMillis());

@@ -74,9 +74,6 @@ public final class TestBuckets {
     /** The format version that the owners know. */
     int format = FormatVersion.NEWEST;
 
-    /** The partitions whose owners know only the oldest format version. */
-    public final Set<Integer> outdated = new HashSet<>();
-
     /** One attempt of a batch. */
     public record Submission(int partition, Batch batch) {
         public boolean has(Class<? extends Command> kind) {
@@ -189,7 +186,7 @@ public final class TestBuckets {
                 spill,
                 limits,
                 delivery,
-                outdated.contains(submission.partition) ? FormatVersion.OLDEST : format);
+                format);
         BatchOutcome outcome = owners.get(submission.partition).apply(submission.batch, standing);
         chunks.get(submission.partition).addAll(owner(submission.partition).takeChunks());
         if (outcome instanceof BatchOutcome.Applied applied

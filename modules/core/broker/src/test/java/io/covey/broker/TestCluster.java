@@ -12,7 +12,6 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.DropReport;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.spi.AuthenticationStep;
 import io.covey.connection.spi.ConnectionEvent;
@@ -80,7 +79,7 @@ public final class TestCluster {
         this(limits, PARTITIONS);
     }
 
-    private TestCluster(BucketLimits limits, int partitions) {
+    TestCluster(BucketLimits limits, int partitions) {
         buckets = new TestBuckets(time, partitions, limits);
     }
 
@@ -353,11 +352,6 @@ public final class TestCluster {
         buckets.format = version;
         changed();
         return this;
-    }
-
-    /** Returns whether groups lease their messages at the current format version. */
-    public boolean loans() {
-        return buckets.format >= FormatVersion.GROUP_LOANS;
     }
 
     /** Starts a node. */

@@ -3,8 +3,6 @@ package io.covey.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.broker.spi.NodeSettings;
-import io.covey.bucket.command.MaintenanceCommand;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.Partitions;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
@@ -71,15 +69,5 @@ class WillBacklogTest {
 
         cluster.time.pass(2_000);
         assertEachOnce(watcher, 2_000);
-    }
-
-    @Test
-    void aClusterAtFormat9PublishesThemWithItsTicks() {
-        cluster.atFormat(FormatVersion.WILL_BACKLOGS - 1);
-        TestClient watcher = killWith(150, 32 << 10, false);
-        cluster.time.pass(20_000);
-
-        assertEachOnce(watcher, 150);
-        assertThat(cluster.buckets.commands(MaintenanceCommand.ReadWills.class)).isEmpty();
     }
 }

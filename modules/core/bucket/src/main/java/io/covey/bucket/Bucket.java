@@ -177,14 +177,14 @@ public final class Bucket {
                 owner,
                 version,
                 after,
-                limitsFor(batch, applyContext.limits(), formatAfter),
+                limitsFor(batch, applyContext.limits()),
                 now,
                 applyContext.pressure(),
                 applyContext.spill(),
-                applyContext.delivery() == null ? null : applyContext.delivery().at(formatAfter),
+                applyContext.delivery(),
                 formatAfter,
                 // Every recovery starts a generation, and no replica can detect whether it has lost batches.
-                formatAfter >= FormatVersion.TIMED_NUMBERS && after.generation() != version.generation());
+                after.generation() != version.generation());
         state.memoryAccount().setObserver(applyContext.observer());
         state.memoryAccount().drops().start();
         BatchOutcome.Applied applied = mutate(batch, step);
@@ -218,10 +218,8 @@ public final class Bucket {
      * replicas make the same decision however they share payloads.
      * The same applies to {@link #savedBytes}.
      */
-    private BucketLimits limitsFor(Batch batch, @Nullable BucketLimits active, int formatAfter) {
+    private BucketLimits limitsFor(Batch batch, @Nullable BucketLimits active) {
         BucketLimits base = active == null ? limits : active;
-        base = base.withSharesAt(formatAfter);
-        base = formatAfter < FormatVersion.BROADCAST_LOGS ? base.withAudienceMin(BucketLimits.AUDIENCE_MIN) : base;
         if (base.queueOverflow() == QueueOverflow.REFUSE && enforcesLimits(batch)) {
             base = base.forTrimming();
         }
@@ -304,7 +302,8 @@ public final class Bucket {
             // For the latest batch the steps must match, or two owners applied it to diverged states.
             return last.sequence() > batch.sequence() || last.step().equals(step);
         }
-        if (!replicaVersion().precedes(step) || !isNext(batch, last)) {
+        // A replica that was upgraded cannot apply the rules of its earlier format again.
+        if (!replicaVersion().precedes(step) || !isNext(batch, last) || step.format() < format) {
             return false;
         }
         mutate(batch.forLog(), step); // skip queries: a backup's results are unused, and some queries scan all sessions
@@ -380,6 +379,9 @@ public final class Bucket {
      */
     public void write(ByteWriter out) {
         checkNotCorrupt();
+        if (format < FormatVersion.OLDEST) {
+            throw new IllegalStateException("a bucket of format version " + format + " must be upgraded first");
+        }
         version.write(out.u8(format));
         BucketSnapshot.write(state, senders, out.i64(owner), format);
         calibrate(out.size());
@@ -477,11 +479,38 @@ public final class Bucket {
     }
 
     /**
-     * Restores a bucket from a snapshot written by {@link #write}.
+     * Restores a bucket from a snapshot of any release, and {@linkplain #upgrade upgrades} it.
      *
      * @throws UnknownFormatException if the snapshot's format is newer than this release supports
      */
     public static Bucket restore(ByteReader in, BucketLimits limits) {
+        Bucket bucket = restoreForReplay(in, limits);
+        bucket.upgrade();
+        return bucket;
+    }
+
+    /**
+     * Raises an older format to {@link FormatVersion#OLDEST}, and returns whether the format was older. The change is the
+     * one that the first batch at that format would make. A replica that is upgraded therefore stays equal to one that is
+     * not, including a replica of the previous release, and a recovery gives the same state whether it finds a snapshot
+     * from before or after the upgrade.
+     */
+    public boolean upgrade() {
+        if (format >= FormatVersion.OLDEST) {
+            return false;
+        }
+        format = FormatVersion.OLDEST;
+        state.setFormat(format);
+        return true;
+    }
+
+    /**
+     * Restores a bucket in the format of its snapshot, so that the log can be replayed by the rules of its release. Call
+     * {@link #upgrade} afterwards.
+     *
+     * @throws UnknownFormatException if the snapshot's format is newer than this release supports
+     */
+    public static Bucket restoreForReplay(ByteReader in, BucketLimits limits) {
         int remaining = in.remaining();
         SnapshotHeader header = SnapshotHeader.read(in);
         Bucket bucket = new Bucket(limits);
@@ -497,7 +526,7 @@ public final class Bucket {
     /**
      * Returns the bucket with which a partition resumes if batches after this state may be lost. Other buckets and shards
      * still have the deduplication ids of those batches, and would drop new messages that reuse them [exactly once].
-     * From {@link FormatVersion#TIMED_NUMBERS} on, only the epochs depend on this copy: the skip of each generation
+     * Only the epochs depend on this copy: the skip of each generation
      * covers a short loss, but not that of a whole bucket.
      *
      * <p>The copy has the same version, so a newer replica still replaces it. Its {@link #owner} is a placeholder, so
@@ -512,10 +541,6 @@ public final class Bucket {
         SessionTable sessions = copy.state.sessions();
         // A change of the partition count may have multiplied the epochs beyond the time.
         sessions.skipEpochsTo(Math.max(unused, sessions.lastEpoch() + EPOCH_SKIP_MIN));
-        if (format < FormatVersion.TIMED_NUMBERS) {
-            copy.state.outbox().skipNumbersTo(unused);
-            sessions.skipQos2NumbersTo(unused, timeMillis());
-        }
         copy.owner = owner + unused;
         return copy;
     }
@@ -530,9 +555,10 @@ public final class Bucket {
         return state;
     }
 
-    /** Sets the version and format of a bucket that a {@link Redistribution} has built. */
+    /** Sets the version and format of an empty bucket, which a {@link Redistribution} then fills. */
     void continueFrom(BucketVersion earlier, int earlierFormat) {
         format = earlierFormat;
+        state.memoryAccount().setFormat(format);
         version = earlier;
     }
 

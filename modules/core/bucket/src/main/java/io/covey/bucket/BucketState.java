@@ -32,7 +32,6 @@ import io.covey.bucket.group.SharedMessageTransfer;
 import io.covey.bucket.legacy.Format8Groups;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.BucketLimits;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.move.QueueMoves;
 import io.covey.bucket.numbering.Issuer;
 import io.covey.bucket.numbering.TimeScale;
@@ -45,6 +44,7 @@ import io.covey.bucket.query.RankedSearch;
 import io.covey.bucket.query.SlicedSearch;
 import io.covey.bucket.queue.QueueEncoder;
 import io.covey.bucket.queue.SpillIndex;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.retained.RetainedStore;
 import io.covey.bucket.session.SessionCommands;
 import io.covey.bucket.session.SessionTable;
@@ -147,18 +147,23 @@ public final class BucketState {
     /** Adopts the owner's limits and decisions for the next batch, so that all replicas apply it identically. */
     void beginBatch(ReplicationStep step) {
         memoryAccount.setLimits(step.limits(), step.pressure());
-        if (!memoryAccount.hasFormat(FormatVersion.BROADCAST_LOGS)
-                && step.format() >= FormatVersion.BROADCAST_LOGS
-                && index.size() > 0) {
-            sessions.audiences().requestSweep();
-        }
-        memoryAccount.setFormat(step.format());
+        setFormat(step.format());
         memoryAccount
                 .delivery()
-                .beginBatch(step.delivery(), step.format() >= FormatVersion.STALLED_CONSUMERS ? timeMillis : 0);
+                .beginBatch(step.delivery(), step.format() >= ReplayedFormat.STALLED_CONSUMERS ? timeMillis : 0);
         spiller.beginBatch(step);
         eventLog.measureBacklog(timeMillis);
         batchOwner = step.owner();
+    }
+
+    /** Sets the format whose rules apply from now on. */
+    void setFormat(int format) {
+        if (!memoryAccount.hasFormat(ReplayedFormat.BROADCAST_LOGS)
+                && format >= ReplayedFormat.BROADCAST_LOGS
+                && index.size() > 0) {
+            sessions.audiences().requestSweep();
+        }
+        memoryAccount.setFormat(format);
     }
 
     /**
@@ -354,7 +359,7 @@ public final class BucketState {
     private Result removeNode(Command.NodeDeparted departed, long nowMillis) {
         long node = departed.node();
         boolean first = !senders.hasDeparted(node);
-        boolean sliced = memoryAccount.hasFormat(FormatVersion.SLICED_DEPARTURES);
+        boolean sliced = memoryAccount.hasFormat(ReplayedFormat.SLICED_DEPARTURES);
         boolean more = (first || sliced)
                 && sessions.endConnectionsOf(node, sliced ? DEPARTURE_SESSIONS_MAX : Integer.MAX_VALUE, nowMillis);
         if (first) {

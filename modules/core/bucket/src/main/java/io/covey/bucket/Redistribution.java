@@ -170,11 +170,8 @@ public final class Redistribution {
         bucket.continueFrom(version, format);
         BucketState state = bucket.state();
         state.setTime(timeMillis);
-        state.memoryAccount().setFormat(format);
         read(fragments, state);
-        if (format >= FormatVersion.BROADCAST_LOGS) {
-            state.sessions().audiences().finishMerge(lastBroadcast);
-        }
+        state.sessions().audiences().finishMerge(lastBroadcast);
         state.sessions().skipEpochsTo(change.lastEpoch(lastEpoch));
         state.index().routes().restoreVersion(routesVersion);
         state.retained().restoreVersion(retainedVersion);

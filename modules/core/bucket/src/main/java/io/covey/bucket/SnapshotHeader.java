@@ -4,6 +4,7 @@ import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.bucket.model.BucketVersion;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.UnknownFormatException;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.ByteReader;
 
 /**
@@ -28,6 +29,6 @@ public record SnapshotHeader(int layout, ReplicaVersion version, long timeMillis
 
     /** Returns the format version of the restored bucket, which migrates older layouts. */
     public int format() {
-        return Math.max(layout, FormatVersion.OLDEST);
+        return Math.max(layout, ReplayedFormat.FIRST);
     }
 }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.SessionSelection;
 import io.covey.bucket.model.BucketLimits;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.SessionKind;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.QoS;
 import org.junit.jupiter.api.Test;
 
@@ -39,7 +39,7 @@ class ProtectedDeadLettersTest {
 
     @Test
     void theEarlierFormatEvictsThemLikeAReplicaOfTheEarlierRelease() {
-        bucket.format = FormatVersion.PROTECTED_DEAD_LETTERS - 1;
+        bucket.format = ReplayedFormat.PROTECTED_DEAD_LETTERS - 1;
         storeOneLetter();
 
         bucket.batch(new MaintenanceCommand.EvictMessages(1 << 20));

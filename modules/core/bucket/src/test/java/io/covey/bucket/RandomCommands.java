@@ -253,7 +253,7 @@ public final class RandomCommands {
     }
 
     /**
-     * A command of a move, which the model does not know. It needs {@code FormatVersion.OUTBOX_MOVES}.
+     * A command of a move, which the model does not know.
      *
      * @param lastNumber the bucket's last outbox number, near which a step is finished
      */

@@ -396,7 +396,7 @@ class RedistributionModelTest {
                         GROUP_WINDOW,
                         0);
                 home.run(join);
-                member = home.format < FormatVersion.GROUP_LOANS ? null : new TestMember(home, join, GROUP_WINDOW);
+                member = new TestMember(home, join, GROUP_WINDOW);
             }
         }
 

@@ -153,6 +153,7 @@ class RedistributionTest {
                 .singleElement()
                 .extracting(OutboxEntry::effect)
                 .isInstanceOf(OutboxEffect.OfferToConnection.class);
+        group.restart();
 
         TestBucket restored = before.restore(4).ofShared(filter);
 

@@ -154,16 +154,14 @@ class ReplicaTest {
             Command command = random.nextInt(5) == 0 ? commands.shared(now) : commands.next(model, sender.address, now);
             list.add(random.nextInt(20) == 0 ? commands.maintenance() : command);
         }
-        if (format >= FormatVersion.GROUP_LOANS) {
-            list.addAll(groups.next(now));
-        }
-        if (format >= FormatVersion.PREPARED_SESSIONS && random.nextInt(10) == 0) {
+        list.addAll(groups.next(now));
+        if (random.nextInt(10) == 0) {
             list.add(commands.prepare());
         }
         if (format >= FormatVersion.OWNERS && random.nextInt(10) == 0) {
             list.add(commands.ownerChange(commands.shard()));
         }
-        if (format >= FormatVersion.OUTBOX_MOVES && random.nextInt(10) == 0) {
+        if (random.nextInt(10) == 0) {
             list.add(commands.move(now, replicas.get(0).bucket.state().outbox().lastNumber()));
         }
         sender.sequence++;

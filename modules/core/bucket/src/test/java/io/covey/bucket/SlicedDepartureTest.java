@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
-import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.replay.ReplayedFormat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -55,7 +55,7 @@ class SlicedDepartureTest {
 
     @Test
     void anEarlierFormatDisconnectsAllSessionsInOneCommand() {
-        bucket.format = FormatVersion.SLICED_DEPARTURES - 1;
+        bucket.format = ReplayedFormat.SLICED_DEPARTURES - 1;
         connectAll();
 
         assertThat(bucket.answer(DEPARTED)).isInstanceOf(Result.Done.class);

@@ -8,6 +8,7 @@ import io.covey.bucket.batch.BatchOutcome;
 import io.covey.bucket.batch.BatchResult;
 import io.covey.bucket.batch.DeliveryBudget;
 import io.covey.bucket.batch.MemoryPressure;
+import io.covey.bucket.batch.ReplicationStep;
 import io.covey.bucket.batch.RouteDelta;
 import io.covey.bucket.batch.Spill;
 import io.covey.bucket.chunk.QueuePart;
@@ -18,10 +19,12 @@ import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.memory.QueueObserver;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.BucketVersion;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.Will;
 import io.covey.bucket.numbering.TimeScale;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.spill.SpillPlanner;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -99,7 +102,7 @@ public final class TestBucket {
 
     /** Keeps a new bucket at format version 8, whose groups offer and transfer messages instead of lending them. */
     public TestBucket beforeLoans() {
-        format = FormatVersion.GROUP_LOANS - 1;
+        format = ReplayedFormat.GROUP_LOANS - 1;
         return this;
     }
 
@@ -114,7 +117,29 @@ public final class TestBucket {
         return TimeScale.PUBLISH.numberAt(START_MILLIS) + n;
     }
 
+    /** Returns an empty bucket of an earlier release, as a recovery has it before the upgrade. */
+    public static Bucket startingAt(int format, long self, BucketLimits limits) {
+        Bucket bucket = new Bucket(limits);
+        startAt(bucket, format, self, limits);
+        return bucket;
+    }
+
+    /** Begins the first generation as those releases did: the numbers start at 1, and not at the time. */
+    private static void startAt(Bucket empty, int format, long self, BucketLimits limits) {
+        empty.continueFrom(BucketVersion.ZERO, format);
+        BucketVersion first = BucketVersion.ZERO.next(false, ApplyContext.STANDALONE_TERM);
+        ReplicationStep step = new ReplicationStep(
+                self, 0, BucketVersion.ZERO, first, limits, 0, MemoryPressure.ALL, null, null, format, false);
+        assertThat(empty.replicate(
+                        new Batch(new ShardAddress(NODE_A, 99), 1, 0, List.of(new Command.ReadNodes())), step))
+                .isTrue();
+    }
+
     public ApplyContext applyContext() {
+        if (format < FormatVersion.OLDEST && owner.version().equals(BucketVersion.ZERO)) {
+            startAt(owner, format, self, limits);
+            startAt(backup, format, self, limits);
+        }
         if (dormancy != null) {
             owner.keepDecoded(Math.max(0, dormancy.nextInt(-4, 12)));
         }
@@ -139,6 +164,11 @@ public final class TestBucket {
         BatchOutcome.Applied applied = (BatchOutcome.Applied) owner.apply(batch, applyContext());
         assertThat(backup.replicate(throughCodec(batch), applied.step())).isTrue();
         record(applied.result());
+        if (owner.format() < FormatVersion.OLDEST) { // it has no snapshots
+            assertThat(backup.statistics().queues())
+                    .isEqualTo(owner.statistics().queues());
+            return lastResult;
+        }
         assertThat(backup.digest()).isEqualTo(owner.digest());
         assertThat(copy(owner, limits).digest()).isEqualTo(owner.digest());
         return lastResult;
@@ -205,8 +235,11 @@ public final class TestBucket {
         return run(command);
     }
 
-    /** Replaces both replicas by copies from their snapshots. */
+    /** Replaces both replicas by copies from their snapshots. That upgrades an earlier format. */
     public void restart() {
+        owner.upgrade();
+        backup.upgrade();
+        format = Math.max(format, FormatVersion.OLDEST);
         owner = copy(owner, limits);
         backup = copy(backup, limits);
         backup.keepDecoded(0);

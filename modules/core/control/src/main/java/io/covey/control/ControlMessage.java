@@ -50,16 +50,14 @@ public sealed interface ControlMessage extends NodeMessage {
      * @param witness whether {@code leaseHolders} is complete, including grants made by the sender's earlier incarnations
      * @param leaseHolders the nodes whose lease from the sender may still be valid or has only just expired; null if
      *     the sender has already sent this version of the list
-     * @param listVersion grows with each change of the sender's list, or is {@link #UNVERSIONED}
+     * @param listVersion grows with each change of the sender's list, from 1
      */
     record RouteConfirm(
             long from, long number, boolean witness, @Nullable List<LeaseHolder> leaseHolders, long listVersion)
             implements ControlMessage {
-        public static final long UNVERSIONED = 0;
-
-        /** Creates a confirmation that every format version can carry. */
+        /** Creates a confirmation with a list to which no later one refers. */
         public RouteConfirm(long from, long number, boolean witness, List<LeaseHolder> leaseHolders) {
-            this(from, number, witness, leaseHolders, UNVERSIONED);
+            this(from, number, witness, leaseHolders, 0);
         }
 
         /**
@@ -80,19 +78,6 @@ public sealed interface ControlMessage extends NodeMessage {
      * @param request the id of the request
      */
     record RoutePageResponse(ShardAddress shard, int shards, long request, RoutePage page) implements ControlMessage {}
-
-    /** Requests all routes of a node's shards, in a cluster that does not read routes in pages yet. */
-    record RoutePull(long from) implements ControlMessage {}
-
-    /**
-     * One chunk of the full route set of a shard at a given version.
-     *
-     * @param shards the number of shards on the node
-     * @param part the index of this chunk, from 0
-     * @param parts the total number of chunks
-     */
-    record RouteSet(ShardAddress shard, int shards, long version, int part, int parts, List<ShardRoute> routes)
-            implements ControlMessage {}
 
     /**
      * An anti-entropy summary of the sender's routes, from which the receiver detects missed changes.

@@ -127,7 +127,7 @@ public final class NodeControl implements ControlPlane {
             if (to == self) {
                 broadcast.confirmedBySelf(number, now);
             } else {
-                send(to, confirmations.confirm(to, number, view.formatVersion(), now));
+                send(to, confirmations.confirm(to, number, now));
             }
         }
 

@@ -157,7 +157,7 @@ final class RouteBroadcast {
         /** The newest list that has arrived, to which later confirmations refer by its version. */
         private List<LeaseHolder> versionedList = List.of();
 
-        private long listVersion = ControlMessage.RouteConfirm.UNVERSIONED;
+        private long listVersion;
         /** Whether the peer's list of lease holders is complete. */
         private boolean witness;
         /** The send time of the batch whose confirmation carried the list of lease holders. */

@@ -1,6 +1,5 @@
 package io.covey.control;
 
-import io.covey.bucket.model.FormatVersion;
 import io.covey.control.ControlMessage.RouteConfirm;
 import io.covey.control.ControlMessage.RouteConfirm.LeaseHolder;
 import java.util.HashMap;
@@ -23,7 +22,7 @@ final class RouteConfirmations {
     private final Map<Long, Long> confirmed = new HashMap<>();
 
     private List<LeaseHolder> holders = List.of();
-    private long version = RouteConfirm.UNVERSIONED + 1;
+    private long version = 1;
 
     RouteConfirmations(long self, Lease lease) {
         this.self = self;
@@ -31,12 +30,9 @@ final class RouteConfirmations {
     }
 
     /** Returns the confirmation of a node's batch. */
-    RouteConfirm confirm(long to, long number, int formatVersion, long nowMillis) {
+    RouteConfirm confirm(long to, long number, long nowMillis) {
         List<LeaseHolder> current = lease.leaseHolders(nowMillis);
         boolean witness = lease.isWitness(nowMillis);
-        if (formatVersion < FormatVersion.SHORT_CONFIRMATIONS) {
-            return new RouteConfirm(self, number, witness, current);
-        }
         if (!isSame(current, holders)) {
             version++;
             confirmed.clear();

@@ -4,7 +4,6 @@ import io.covey.routing.RoutePage;
 import io.covey.routing.RouteRequest;
 import io.covey.routing.RouteTableWriter;
 import io.covey.routing.ShardAddress;
-import io.covey.routing.ShardRoute;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -29,7 +28,6 @@ final class RouteLoader {
     private final Output output;
     private final List<RouteOrigin> partitions = new ArrayList<>();
     private final Map<ShardAddress, RouteOrigin> shards = new LinkedHashMap<>();
-    private final UnpagedRouteSets unpaged;
 
     /** The nodes whose shards must all be verified, once a response has stated their number. */
     private final Set<Long> uncounted = new LinkedHashSet<>();
@@ -46,9 +44,6 @@ final class RouteLoader {
 
     /** The callbacks through which the loader requests routes. */
     interface Output {
-        /** Returns whether the cluster's format version has paged routes. */
-        boolean isPaged();
-
         /** Returns a random id for a request. */
         long requestId();
 
@@ -57,12 +52,6 @@ final class RouteLoader {
 
         /** Requests a page from a shard's node. The response goes to {@link #shardPage}, and may be lost. */
         void requestPage(ShardAddress shard, RouteRequest request);
-
-        /** Reads all routes of a bucket, without paging. The result goes to {@link #partitionList}. */
-        void readRoutes(int partition);
-
-        /** Requests all routes of a node's shards, without paging. The responses go to {@link #set}, and may be lost. */
-        void pull(long node);
 
         /** Calls {@link #resume} after the event loop has handled its other work. */
         void resumeSoon();
@@ -73,7 +62,6 @@ final class RouteLoader {
         this.output = output;
         this.sliceRoutes = sliceRoutes;
         this.credit = sliceRoutes;
-        this.unpaged = new UnpagedRouteSets(output::pull);
         for (int partition = 0; partition < partitionCount; partition++) {
             partitions.add(new RouteOrigin(partition, null, writer));
         }
@@ -108,11 +96,9 @@ final class RouteLoader {
      * already has, so its changes would be ignored as duplicates.
      */
     void verifyPartitions(long nowMillis) {
-        if (output.isPaged()) {
-            for (RouteOrigin origin : partitions) {
-                origin.probe();
-                request(origin, nowMillis);
-            }
+        for (RouteOrigin origin : partitions) {
+            origin.probe();
+            request(origin, nowMillis);
         }
     }
 
@@ -139,7 +125,6 @@ final class RouteLoader {
     void departed(long node, long nowMillis) {
         writer.removeNode(node);
         uncounted.remove(node);
-        unpaged.departed(node);
         waiting.removeIf(origin -> origin.shard != null && origin.shard.node() == node);
         shards.keySet().removeIf(shard -> shard.node() == node);
         work(nowMillis);
@@ -152,68 +137,36 @@ final class RouteLoader {
             RouteRequest sent = origin.request;
             if (origin.shard != null && sent != null && nowMillis - origin.requestedMillis >= RESEND_MILLIS) {
                 origin.requestedMillis = nowMillis;
-                send(origin, sent, nowMillis);
+                send(origin, sent);
             }
         }
     }
 
     private void request(RouteOrigin origin, long nowMillis) {
         if (origin.needsPage(nowMillis, GAP_WAIT_MILLIS)) {
-            send(origin, origin.newRequest(output.requestId(), sliceRoutes, nowMillis), nowMillis);
+            send(origin, origin.newRequest(output.requestId(), sliceRoutes, nowMillis));
         }
     }
 
-    private void send(RouteOrigin origin, RouteRequest request, long nowMillis) {
+    private void send(RouteOrigin origin, RouteRequest request) {
         ShardAddress shard = origin.shard;
-        if (shard == null && output.isPaged()) {
+        if (shard == null) {
             output.readPage(origin.partition, request);
-        } else if (shard == null) {
-            output.readRoutes(origin.partition);
-        } else if (output.isPaged()) {
-            output.requestPage(shard, request);
         } else {
-            unpaged.pull(shard.node(), nowMillis);
+            output.requestPage(shard, request);
         }
     }
 
     void partitionPage(int partition, RoutePage page, long nowMillis) {
-        received(origin(partition), List.of(page), nowMillis);
+        received(origin(partition), page, nowMillis);
     }
 
     void shardPage(ControlMessage.RoutePageResponse response, long nowMillis) {
         RouteOrigin origin = origin(response.shard());
         if (origin.request != null && origin.request.id() == response.request()) { // otherwise it is a duplicate
             counted(response.shard(), response.shards(), nowMillis);
-            received(origin, List.of(response.page()), nowMillis);
+            received(origin, response.page(), nowMillis);
         }
-    }
-
-    /** Replaces all routes of a partition with the result of {@link Output#readRoutes}. */
-    void partitionList(int partition, long version, List<String> filters, long nowMillis) {
-        received(origin(partition), pagesOf(version, ShardRoute.ofPartition(filters)), nowMillis);
-    }
-
-    /** Stores one part of a shard's route set. The set takes effect once all parts have arrived. */
-    void set(ControlMessage.RouteSet set, long nowMillis) {
-        counted(set.shard(), set.shards(), nowMillis);
-        List<ShardRoute> routes = unpaged.add(set, nowMillis);
-        RouteOrigin origin = origin(set.shard());
-        // A request is in flight only if no listing is being applied, or if the cluster has begun to page meanwhile.
-        if (routes != null && origin.request != null && origin.request.offset() == 0) {
-            received(origin, pagesOf(set.version(), routes), nowMillis);
-        }
-    }
-
-    private List<RoutePage> pagesOf(long version, List<ShardRoute> routes) {
-        List<RoutePage> pages = new ArrayList<>();
-        int from = 0;
-        do {
-            int to = Math.min(routes.size(), from + sliceRoutes);
-            RoutePage.Kind kind = to < routes.size() ? RoutePage.Kind.LISTING : RoutePage.Kind.LISTING_END;
-            pages.add(new RoutePage(kind, version, version, 0, 0, routes.subList(from, to)));
-            from = to;
-        } while (from < routes.size());
-        return pages;
     }
 
     /** Extends the comparison of a node's first shard to its others. */
@@ -227,9 +180,9 @@ final class RouteLoader {
         }
     }
 
-    private void received(RouteOrigin origin, List<RoutePage> pages, long nowMillis) {
+    private void received(RouteOrigin origin, RoutePage page, long nowMillis) {
         origin.request = null;
-        origin.pages.addAll(pages);
+        origin.pages.add(page);
         waiting.add(origin);
         work(nowMillis);
     }

@@ -3,7 +3,6 @@ package io.covey.control;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.control.ControlMessage.RouteDigest.PartitionDigest;
 import io.covey.control.ControlMessage.RouteDigest.ShardDigest;
 import io.covey.routing.RouteRequest;
@@ -74,11 +73,6 @@ final class RouteReplication {
         }
 
         @Override
-        public boolean isPaged() {
-            return view.get().formatVersion() >= FormatVersion.PAGED_ROUTES;
-        }
-
-        @Override
         public long requestId() {
             return loop.uniqueLong();
         }
@@ -91,16 +85,6 @@ final class RouteReplication {
         @Override
         public void requestPage(ShardAddress shard, RouteRequest request) {
             send(shard.node(), new ControlMessage.RoutePageRequest(self, shard.shard(), request));
-        }
-
-        @Override
-        public void readRoutes(int partition) {
-            read(partition, new Command.ReadRoutes());
-        }
-
-        @Override
-        public void pull(long node) {
-            send(node, new ControlMessage.RoutePull(self));
         }
 
         @Override
@@ -122,8 +106,6 @@ final class RouteReplication {
                         result -> load(() -> {
                             if (result instanceof Result.RoutesRead read) {
                                 loader.partitionPage(partition, read.page(), loop.monotonicMillis());
-                            } else if (result instanceof Result.RouteList list) {
-                                loader.partitionList(partition, list.version(), list.filters(), loop.monotonicMillis());
                             }
                         }));
     }
@@ -191,12 +173,6 @@ final class RouteReplication {
         } else if (message instanceof ControlMessage.RoutePageResponse response) {
             if (isMember(response.shard().node())) {
                 load(() -> loader.shardPage(response, nowMillis));
-            }
-        } else if (message instanceof ControlMessage.RoutePull pull) {
-            feeds.sendAll(part -> send(pull.from(), part));
-        } else if (message instanceof ControlMessage.RouteSet set) {
-            if (isMember(set.shard().node())) {
-                load(() -> loader.set(set, nowMillis));
             }
         } else {
             throw new IllegalArgumentException("unexpected control message: " + message);

@@ -6,7 +6,6 @@ import io.covey.routing.ShardAddress;
 import io.covey.routing.ShardRoute;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 
 /** Serves the routes of this node's shards to other nodes, from the route table. Confined to the control's event loop. */
 final class ShardRouteFeeds {
@@ -61,13 +60,5 @@ final class ShardRouteFeeds {
                 feeds.size(),
                 request.request().id(),
                 feeds.get(request.shard()).read(request.request(), nowMillis));
-    }
-
-    /** Responds to a {@link ControlMessage.RoutePull}. */
-    void sendAll(Consumer<ControlMessage> to) {
-        for (int index = 0; index < feeds.size(); index++) {
-            ShardAddress shard = new ShardAddress(self, index);
-            UnpagedRouteSets.send(shard, feeds.size(), writer.version(shard), writer.routes(shard), to);
-        }
     }
 }

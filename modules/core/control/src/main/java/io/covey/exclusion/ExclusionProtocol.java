@@ -159,7 +159,7 @@ public final class ExclusionProtocol {
         peers.forEach((id, peer) -> peer.sample(nowMillis, pausedMillis, vitals, host.loadedRoutes(id)));
         List<Complaint> found = new ArrayList<>();
         for (MemberList.Entry member : view.members()) {
-            if (member.takesPart() && !member.id().equals(view.self())) {
+            if (!member.id().equals(view.self())) {
                 ProbedPeer peer = peers.get(member.id());
                 // A starting process is listed some time before it can respond.
                 if (peer == null

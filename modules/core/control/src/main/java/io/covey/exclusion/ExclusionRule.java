@@ -147,9 +147,6 @@ final class ExclusionRule {
         if (reports.values().stream().anyMatch(report -> report.vitals().has(Flag.DISABLED))) {
             return Obstacle.DISABLED;
         }
-        if (!view.members().stream().allMatch(MemberList.Entry::takesPart)) {
-            return Obstacle.OLDER_RELEASE;
-        }
         return others.size() < view.nodesMin() ? Obstacle.TOO_FEW_NODES : null;
     }
 

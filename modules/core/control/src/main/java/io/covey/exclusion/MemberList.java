@@ -16,10 +16,10 @@ public record MemberList(UUID self, List<Entry> members, int clusterSize, int no
     /**
      * One member.
      *
-     * @param takesPart false for a release without exclusion
+     *
      * @param acceptsPartitions false while it starts or leaves
      */
-    public record Entry(UUID id, String name, boolean takesPart, boolean acceptsPartitions) {}
+    public record Entry(UUID id, String name, boolean acceptsPartitions) {}
 
     List<UUID> ids() {
         return members.stream().map(Entry::id).toList();

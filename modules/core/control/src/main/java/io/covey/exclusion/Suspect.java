@@ -14,7 +14,6 @@ public record Suspect(DegradedNode node, boolean persistent, boolean ambiguous, 
     public enum Obstacle {
         STANDALONE("it is a standalone node"),
         DISABLED("cluster.exclude-degraded is false"),
-        OLDER_RELEASE("a node runs a release before 0.5"),
         TOO_FEW_NODES("too few healthy nodes would remain"),
         FEW_LINKS("most of its links work"),
         OVERLOAD("the cause may be overload, which would move to the other nodes"),

@@ -2,7 +2,6 @@ package io.covey.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.covey.bucket.model.FormatVersion;
 import io.covey.control.ControlMessage.RouteBatch;
 import io.covey.control.ControlMessage.RouteBatch.PartitionDelta;
 import io.covey.control.ControlMessage.RouteConfirm;
@@ -291,7 +290,7 @@ class RouteBroadcastTest {
     void aConfirmationWithoutItsListCountsOnlyIfThatVersionHasArrived() {
         Lease ofB = new Lease(B, MembershipSettings.clustered(3, 1), 0);
         RouteConfirmations fromB = new RouteConfirmations(B, ofB);
-        LongFunction<RouteConfirm> next = number -> fromB.confirm(SELF, number, FormatVersion.NEWEST, now);
+        LongFunction<RouteConfirm> next = number -> fromB.confirm(SELF, number, now);
         for (int version = 1; version <= 2; version++) {
             long number = announce(version);
             RouteConfirm confirm = next.apply(number);
@@ -318,16 +317,6 @@ class RouteBroadcastTest {
         assertThat(live).isEqualTo(2);
         confirm(OUTSIDER, newest(OUTSIDER));
         assertThat(live).isEqualTo(4);
-    }
-
-    @Test
-    void anEarlierFormatGetsTheListInEveryConfirmation() {
-        RouteConfirmations confirmations = new RouteConfirmations(SELF, lease);
-
-        for (long number = 1; number <= 2; number++) {
-            assertThat(confirmations.confirm(B, number, FormatVersion.SHORT_CONFIRMATIONS - 1, now))
-                    .isEqualTo(new RouteConfirm(SELF, number, true, List.of()));
-        }
     }
 
     @Test

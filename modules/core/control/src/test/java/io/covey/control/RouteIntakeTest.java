@@ -6,8 +6,8 @@ import io.covey.control.ControlMessage.RouteBatch;
 import io.covey.control.ControlMessage.RouteBatch.PartitionDelta;
 import io.covey.control.ControlMessage.RouteBatch.ShardDelta;
 import io.covey.control.ControlMessage.RouteDigest;
-import io.covey.control.ControlMessage.RouteSet;
 import io.covey.routing.RouteHashing;
+import io.covey.routing.RoutePage;
 import io.covey.routing.RouteRequest;
 import io.covey.routing.RouteTableWriter;
 import io.covey.routing.ShardAddress;
@@ -19,19 +19,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
-/** Tests the receiver in a cluster without paged routes. {@link RouteLoadingTest} covers pages. */
+/** Tests the receiver with origins that respond in one page. {@link RouteLoadingTest} covers several. */
 class RouteIntakeTest {
     private static final int PARTITIONS = 4;
     private static final ShardAddress SHARD = new ShardAddress(2, 0);
 
     private final List<String> out = new ArrayList<>();
     private final RouteTableWriter writer = new RouteTableWriter(new RouteHashing(1, 1, 48));
-    private final Unpaged output = new Unpaged();
+    private final Recorded output = new Recorded();
     private final RouteLoader loader = new RouteLoader(PARTITIONS, writer, 1_000, output);
     private final RouteUpdateReceiver intake = new RouteUpdateReceiver(writer, loader, output);
     private long now = 1_000;
 
-    private final class Unpaged implements RouteLoader.Output, RouteUpdateReceiver.Output {
+    private final class Recorded implements RouteLoader.Output, RouteUpdateReceiver.Output {
         @Override
         public void confirm(long to, long number) {
             out.add("confirm " + number + " to " + to);
@@ -41,33 +41,18 @@ class RouteIntakeTest {
         public void applied(ShardDelta delta) {}
 
         @Override
-        public boolean isPaged() {
-            return false;
-        }
-
-        @Override
         public long requestId() {
             return 1;
         }
 
         @Override
         public void readPage(int partition, RouteRequest request) {
-            throw new AssertionError("an older node cannot decode this");
-        }
-
-        @Override
-        public void requestPage(ShardAddress shard, RouteRequest request) {
-            throw new AssertionError("an older node cannot decode this");
-        }
-
-        @Override
-        public void readRoutes(int partition) {
             out.add("read " + partition);
         }
 
         @Override
-        public void pull(long node) {
-            out.add("pull " + node);
+        public void requestPage(ShardAddress shard, RouteRequest request) {
+            out.add("pull " + shard.node());
         }
 
         @Override
@@ -89,12 +74,17 @@ class RouteIntakeTest {
     }
 
     private void read(int partition, long version, String... filters) {
-        loader.partitionList(partition, version, List.of(filters), now);
+        loader.partitionPage(partition, listing(version, ShardRoute.ofPartition(List.of(filters))), now);
         intake.settle();
     }
 
-    private void set(RouteSet set) {
-        loader.set(set, now);
+    private static RoutePage listing(long version, List<ShardRoute> routes) {
+        return new RoutePage(RoutePage.Kind.LISTING_END, version, version, 0, 0, routes);
+    }
+
+    private void set(ShardAddress shard, int shards, long version, ShardRoute... routes) {
+        loader.shardPage(
+                new ControlMessage.RoutePageResponse(shard, shards, 1, listing(version, List.of(routes))), now);
         intake.settle();
     }
 
@@ -228,14 +218,13 @@ class RouteIntakeTest {
             assertThat(intake.isCaughtUp()).isFalse();
             read(partition, 0);
         }
-        set(new RouteSet(SHARD, 2, 5, 0, 2, List.of(new ShardRoute("a", 3))));
-        set(new RouteSet(new ShardAddress(2, 1), 2, 0, 0, 1, List.of()));
+        set(SHARD, 2, 5, new ShardRoute("a", 3), new ShardRoute("b", 3));
         intake.departed(3, now);
-        assertThat(intake.isCaughtUp()).as("a part is missing").isFalse();
+        assertThat(intake.isCaughtUp()).as("a shard is missing").isFalse();
 
         later(RouteLoader.RESEND_MILLIS);
         assertThat(out).endsWith("pull 2");
-        set(new RouteSet(SHARD, 2, 5, 1, 2, List.of(new ShardRoute("b", 3))));
+        set(new ShardAddress(2, 1), 2, 0);
 
         assertThat(intake.isCaughtUp()).isTrue();
         assertThat(writer.version(SHARD)).isEqualTo(5);
@@ -243,23 +232,11 @@ class RouteIntakeTest {
     }
 
     @Test
-    void partsOfAnOlderVersionAreNotMixedWithThoseOfANewer() {
-        loader.reload(loader.origin(SHARD), now);
-        set(new RouteSet(SHARD, 1, 5, 0, 2, List.of(new ShardRoute("a", 3))));
-        set(new RouteSet(SHARD, 1, 6, 1, 2, List.of(new ShardRoute("y", 3))));
-        set(new RouteSet(SHARD, 1, 5, 1, 2, List.of(new ShardRoute("b", 3))));
-        assertThat(writer.version(SHARD)).isZero();
-        set(new RouteSet(SHARD, 1, 6, 0, 2, List.of(new ShardRoute("x", 3))));
-
-        assertThat(writer.routes(SHARD)).containsExactlyInAnyOrder(new ShardRoute("x", 3), new ShardRoute("y", 3));
-    }
-
-    @Test
     void whatStaysMissingOfAShardIsAskedOfItsNode() {
         shardDelta(1, 2, "b");
         later(RouteLoader.GAP_WAIT_MILLIS);
         assertThat(out).containsExactly("pull 2");
-        set(new RouteSet(SHARD, 1, 1, 0, 1, List.of(new ShardRoute("a", 3))));
+        set(SHARD, 1, 1, new ShardRoute("a", 3));
 
         assertThat(writer.version(SHARD)).isEqualTo(2);
         assertThat(out).containsExactly("pull 2", "confirm 1 to 2");

@@ -72,11 +72,6 @@ class SalvagedRoutesTest {
         public void applied(ShardDelta delta) {}
 
         @Override
-        public boolean isPaged() {
-            return true;
-        }
-
-        @Override
         public long requestId() {
             return ++ids;
         }
@@ -89,16 +84,6 @@ class SalvagedRoutesTest {
         @Override
         public void requestPage(ShardAddress shard, RouteRequest request) {
             throw new AssertionError("there are no other nodes");
-        }
-
-        @Override
-        public void readRoutes(int index) {
-            throw new AssertionError("routes are paged");
-        }
-
-        @Override
-        public void pull(long node) {
-            throw new AssertionError("routes are paged");
         }
 
         @Override

@@ -206,7 +206,6 @@ class ExclusionProtocolTest {
         degrade(2, Degradation.DISK_FULL);
         switch (obstacle) {
             case DISABLED -> node(1).flags.add(Flag.DISABLED);
-            case OLDER_RELEASE -> node(1).takesPart = false;
             case TOO_FEW_NODES -> degrade(1, Degradation.DISK_STALLED);
             case ALL_DISKS_SLOW -> {
                 degrade(2, Degradation.DISK_STALLED);

@@ -68,7 +68,6 @@ final class ProbingCluster {
         long diskMillis;
         long storedBytes = 1L << 30;
         long freeBytes = 1L << 40;
-        boolean takesPart = true;
         boolean killed;
         Set<Route> loaded = Set.of();
         ExclusionStatus status = ExclusionStatus.HEALTHY;
@@ -88,7 +87,7 @@ final class ProbingCluster {
         private MemberList view() {
             List<MemberList.Entry> entries = (members.contains(this) ? members : List.of(this))
                     .stream()
-                            .map(each -> new MemberList.Entry(each.id, "n" + each.index, each.takesPart, true))
+                            .map(each -> new MemberList.Entry(each.id, "n" + each.index, true))
                             .toList();
             return new MemberList(id, entries, nodes.size(), nodes.size() / 2 + 1, nodes.size());
         }

@@ -280,14 +280,9 @@ public final class LocalSubscriptions<S extends Subscriber> {
      * is eligible.
      *
      * @param filter the filter with its {@code $share/name/} prefix
-     * @param above0 whether the publish has QoS 1 or 2, which excludes the persistent sessions that get it through
-     *     their buckets
      */
-    public @Nullable SharedMember<S> nextShared(String filter, boolean above0, Predicate<? super S> suitable) {
-        Entry<S> entry = shared.next(
-                filter,
-                member -> (!above0 || (member.wants() & ShardRoute.WANTS_QOS_ABOVE_0) != 0)
-                        && suitable.test(member.held.session));
+    public @Nullable SharedMember<S> nextShared(String filter, Predicate<? super S> suitable) {
+        Entry<S> entry = shared.next(filter, member -> suitable.test(member.held.session));
         return entry == null ? null : new SharedMember<>(entry.held.session, entry.subscription);
     }
 

@@ -110,25 +110,22 @@ class LocalSubscriptionsTest {
         assertThat(matched("a/b", QOS_1, "p"))
                 .as("shared ones are asked for apart")
                 .isEmpty();
-        assertThat(turn(true, device, other, keeper)).isEqualTo("device");
-        assertThat(turn(true, device, other, keeper)).isEqualTo("other");
-        assertThat(turn(true, device, other, keeper))
-                .as("a bucket delivers to keeper")
-                .isEqualTo("device");
-        assertThat(turn(false, device, other, keeper)).isEqualTo("other");
-        assertThat(turn(false, device, other, keeper)).isEqualTo("keeper");
-        assertThat(turn(true, other)).isEqualTo("other");
-        assertThat(turn(true, keeper)).isEqualTo("nobody");
+        assertThat(turn(device, other, keeper)).isEqualTo("device");
+        assertThat(turn(device, other, keeper)).isEqualTo("other");
+
+        assertThat(turn(device, other, keeper)).isEqualTo("keeper");
+        assertThat(turn(other)).isEqualTo("other");
+        assertThat(turn()).isEqualTo("nobody");
 
         local.remove(device, "$share/g/a/+");
         local.removeAll(other);
-        assertThat(turn(true, device, other, keeper)).isEqualTo("nobody");
-        assertThat(turn(false, device, other, keeper)).isEqualTo("keeper");
+        assertThat(turn(device, other)).isEqualTo("nobody");
+        assertThat(turn(device, other, keeper)).isEqualTo("keeper");
     }
 
-    private String turn(boolean above0, Session... suitable) {
+    private String turn(Session... suitable) {
         LocalSubscriptions.SharedMember<Session> member =
-                local.nextShared("$share/g/a/+", above0, Arrays.asList(suitable)::contains);
+                local.nextShared("$share/g/a/+", Arrays.asList(suitable)::contains);
         return member == null ? "nobody" : member.session().clientId();
     }
 

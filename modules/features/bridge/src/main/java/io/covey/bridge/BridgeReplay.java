@@ -14,8 +14,7 @@ import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves a bridge's dead letters back to its session. Before {@code FormatVersion.OUTBOX_MOVES}, a node failure may replay
- * one step's letters twice. Confined to the event loop of the node's operator requests.
+ * Moves a bridge's dead letters back to its session.  Confined to the event loop of the node's operator requests.
  */
 public final class BridgeReplay extends DeadLetterReplay {
     private static final int STEP_MESSAGES = 100;

@@ -125,17 +125,8 @@ public final class DeadLetterQueue {
 
     /** Returns the number of dead letters on a tenant's topics. */
     public CompletableFuture<Long> count(String tenant) {
-        return requireOwners()
-                .thenCompose(supported -> continuePurge(tenant, new TenantPurge(0, 0, 0), System.nanoTime()))
+        return continuePurge(tenant, new TenantPurge(0, 0, 0), System.nanoTime())
                 .thenApply(TenantPurge::left);
-    }
-
-    private CompletableFuture<Boolean> requireOwners() {
-        Node node = serving.get();
-        return node != null && node.state().members().formatVersion() < FormatVersion.DEAD_LETTER_OWNERS
-                ? CompletableFuture.failedFuture(new DeadLetterException("a purge of one tenant needs format version "
-                        + FormatVersion.DEAD_LETTER_OWNERS + "; complete the upgrade"))
-                : CompletableFuture.completedFuture(true);
     }
 
     /**
@@ -165,8 +156,7 @@ public final class DeadLetterQueue {
      */
     public CompletableFuture<TenantPurge> purgeTenant(String tenant, long max) {
         long deadlineNanos = System.nanoTime() + PURGE_SLICE.toNanos();
-        return requireOwners()
-                .thenCompose(supported -> describe())
+        return describe()
                 .thenApply(
                         queue -> queue == null ? 0 : Math.min(max, queue.queue().messages()))
                 .thenCompose(wanted -> continuePurge(tenant, new TenantPurge(0, wanted, 0), deadlineNanos))

@@ -5,7 +5,6 @@ import io.covey.broker.sink.SinkRouter;
 import io.covey.broker.spi.SinkTracer;
 import io.covey.broker.spi.SinkTracer.Outcome;
 import io.covey.bucket.command.Command;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SessionKind;
 import io.covey.protocol.Message;
@@ -24,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
-import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +39,6 @@ final class RuleRouter implements SinkRouter {
     private final String node;
     private final LongSupplier random;
     private final int eventInterest;
-    private final IntPredicate hasFormat;
     private final LongUnaryOperator wallMillis;
     private long messageId;
 
@@ -70,14 +67,8 @@ final class RuleRouter implements SinkRouter {
         }
     }
 
-    RuleRouter(
-            Collection<Sink> sinks,
-            String node,
-            SplittableRandom random,
-            IntPredicate hasFormat,
-            LongUnaryOperator wallMillis) {
+    RuleRouter(Collection<Sink> sinks, String node, SplittableRandom random, LongUnaryOperator wallMillis) {
         this.wallMillis = wallMillis;
-        this.hasFormat = hasFormat;
         this.node = node;
         this.random = random::nextLong;
         this.messageId = random.nextLong();
@@ -193,10 +184,6 @@ final class RuleRouter implements SinkRouter {
         return sink.settings().selection.overflow() == SinkSettings.Overflow.DROP;
     }
 
-    private long expiryOf(SinkInput source) {
-        return hasFormat.test(FormatVersion.EXPIRING_ROWS) ? source.message().expiresAtMillis() : Message.NEVER;
-    }
-
     private static Admission admit(Sink sink, SinkInput source, Outcome outcome) {
         if (sink.monitor().isFullFor(source.message().topic())) {
             return dropsWhenFull(sink) ? Admission.DROP : Admission.REJECT;
@@ -251,7 +238,8 @@ final class RuleRouter implements SinkRouter {
                     failure instanceof RuleException known ? known.reason().label() : INTERNAL_ERROR;
             monitor.ruleFailed(input.clientId(), source.message(), label, failure);
             trace(tracer, source, sink, Outcome.RULE_FAILED, label);
-            Message entry = QueuedRow.encode(input, source.republishedBy(), expiryOf(source), Row.ofMessage(input));
+            Message entry = QueuedRow.encode(
+                    input, source.republishedBy(), source.message().expiresAtMillis(), Row.ofMessage(input));
             rows.add(new Command.AppendToSinks.Row(
                     QueueId.deadLettersOf(sink.settings().name), SinkLetters.ofRuleFailure(entry, failure)));
             return Outcome.RULE_FAILED;
@@ -264,7 +252,9 @@ final class RuleRouter implements SinkRouter {
         String queue = sink.settings().queueOf(input.clientId());
         for (int i = 0; i < output.size(); i++) {
             rows.add(new Command.AppendToSinks.Row(
-                    queue, QueuedRow.encode(input, source.republishedBy(), expiryOf(source), output.get(i))));
+                    queue,
+                    QueuedRow.encode(
+                            input, source.republishedBy(), source.message().expiresAtMillis(), output.get(i))));
         }
         monitor.rows.add(output.size());
         return Outcome.MATCHED;

@@ -154,8 +154,7 @@ public final class Sinks {
             port.setRouter(
                     enabled.isEmpty()
                             ? null
-                            : new RuleRouter(
-                                    enabled, environment.nodeName(), random, port::hasFormat, port.loop()::wallMillis));
+                            : new RuleRouter(enabled, environment.nodeName(), random, port.loop()::wallMillis));
         }
     }
 

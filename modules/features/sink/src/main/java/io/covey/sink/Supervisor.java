@@ -5,7 +5,6 @@ import io.covey.broker.sink.SinkPort;
 import io.covey.broker.tenant.TenantReport;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.tenant.FairShare;
 import io.covey.bucket.tenant.SharedBacklog;
 import io.covey.bucket.tenant.TenantSizes;
@@ -244,7 +243,7 @@ final class Supervisor {
     /** Finds the tenants that a nearly full sink stops first. Without their sizes, a full sink stops all. */
     private void limitTenants(Sink sink, long bytes, long limit) {
         TenantReport report = node.tenants();
-        if (report == null || !port.hasFormat(FormatVersion.FAIR_TENANTS)) {
+        if (report == null) {
             return;
         }
         TenantSizes sizes = new TenantSizes();

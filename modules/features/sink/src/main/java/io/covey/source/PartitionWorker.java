@@ -1,7 +1,6 @@
 package io.covey.source;
 
 import io.covey.broker.sink.SinkPort;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.source.log.Checkpoint;
 import io.covey.source.log.PartitionFeed;
 import io.covey.source.log.SourceRecord;
@@ -91,9 +90,7 @@ final class PartitionWorker implements PartitionFeed, StepRunner.Listener {
 
     @Override
     public Checkpoint finished() {
-        // A worker that has started before the upgrade was complete records its rule from then on.
-        String rule = port.hasFormat(FormatVersion.SOURCE_RULES) ? source.settings().ruleFingerprint : start.rule();
-        return new Checkpoint(finishedOffset, start.topicId(), start.generation(), rule);
+        return new Checkpoint(finishedOffset, start.topicId(), start.generation(), source.settings().ruleFingerprint);
     }
 
     @Override

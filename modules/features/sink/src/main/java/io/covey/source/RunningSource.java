@@ -1,7 +1,6 @@
 package io.covey.source;
 
 import io.covey.broker.sink.SinkPort;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.source.log.Checkpoint;
 import io.covey.source.log.PartitionFeed;
 import io.covey.source.log.RecordLog;
@@ -57,10 +56,8 @@ final class RunningSource implements RecordLog.Listener {
 
     @Override
     public Checkpoint claim(Checkpoint planned) {
-        Checkpoint claimed = planned.forRule(
-                source.settings().ruleFingerprint,
-                ports.get(0).hasFormat(FormatVersion.SOURCE_RULES),
-                environment.random());
+        Checkpoint claimed = planned.forRule(source.settings().ruleFingerprint, environment.random());
+
         if (claimed.generation() != planned.generation()) {
             LOG.info(
                     "source has another rule, publishing uncommitted records again; source={} offset={}",

@@ -1,7 +1,6 @@
 package io.covey.source;
 
 import io.covey.broker.sink.SinkPort;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.deadletter.SinkQueueReplay;
 import io.covey.protocol.Message;
 import java.util.ArrayDeque;
@@ -36,10 +35,8 @@ final class SourceReplay extends SinkQueueReplay implements StepRunner.Listener 
 
     @Override
     public void opened(long incarnation, long epoch) {
-        String numbering = source.settings().name + "/" + listing().token() + "/" + incarnation;
-        if (port.hasFormat(FormatVersion.SOURCE_RULES)) {
-            numbering += "/" + source.settings().ruleFingerprint; // an interrupted replay may have had other rows
-        }
+        String numbering = source.settings().name + "/" + listing().token() + "/" + incarnation + "/"
+                + source.settings().ruleFingerprint; // an interrupted replay may have had other rows
         runner = new StepRunner(source, port, numbering, true, this);
     }
 

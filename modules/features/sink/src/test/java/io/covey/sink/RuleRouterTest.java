@@ -25,9 +25,9 @@ import org.junit.jupiter.api.Test;
 class RuleRouterTest {
     private final Sink all = sink("all", "topics=a/#,a/b");
     private final Sink hot = sink("hot", "sql=SELECT payload.t AS t, username FROM \"a/+\" WHERE t > 80");
-    private boolean expiringRows = true;
-    private final RuleRouter router = new RuleRouter(
-            List.of(all, hot), "node", new SplittableRandom(1), format -> expiringRows, millis -> millis);
+
+    private final RuleRouter router =
+            new RuleRouter(List.of(all, hot), "node", new SplittableRandom(1), millis -> millis);
     private final List<Command.AppendToSinks.Row> rows = new ArrayList<>();
 
     private final List<String> traced = new ArrayList<>();
@@ -60,14 +60,12 @@ class RuleRouterTest {
     }
 
     @Test
-    void aRowKeepsTheExpiryOfItsSourceOnceAllNodesCanReadIt() {
-        publish("c", "{}");
-        expiringRows = false;
+    void aRowKeepsTheExpiryOfItsSource() {
         publish("c", "{}");
 
         assertThat(rows)
                 .extracting(row -> QueuedRow.decode(0, row.message()).expiresAtMillis())
-                .containsExactly(8L, Message.NEVER);
+                .containsExactly(8L);
     }
 
     @Test

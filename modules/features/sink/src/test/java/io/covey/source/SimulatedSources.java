@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.broker.Node;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.config.ConfigurationLoader;
 import io.covey.deadletter.DeadLetterMonitor;
 import io.covey.protocol.QoS;
@@ -14,7 +13,6 @@ import io.covey.rules.expression.FunctionTable;
 import io.covey.sink.SinkSettings;
 import io.covey.sink.Sinks;
 import io.covey.source.log.SourceRecord;
-import io.covey.source.log.SourceStore;
 import io.covey.targets.PayloadTemplate;
 import io.covey.targets.QueueIdentity;
 import io.covey.targets.SinkExtensions;
@@ -215,14 +213,12 @@ final class SimulatedSources implements SimulationAddOn {
                 new Sources.Environment(
                         "node",
                         () -> world().nowMicros() / 1_000,
-                        SourceStore.inMemory(),
+                        new MemoryStore(),
                         new DeadLetterMonitor(() -> 1L << 41),
                         world().random()::nextLong));
         return new Incarnation() {
             @Override
             public void serving() {
-                // Older formats do not record the rule.
-                changesRule &= node.state().members().formatVersion() == FormatVersion.NEWEST;
                 if (changesRule && serving.size() % 2 == 1) {
                     sources.configure(settings(SHORT_RULE + FAILING));
                     shortRules++;

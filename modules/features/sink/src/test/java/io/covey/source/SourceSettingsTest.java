@@ -192,13 +192,11 @@ class SourceSettingsTest {
     void onlyAnotherRecordedRuleStartsANewGeneration() {
         String rule = fingerprint();
         String other = fingerprint("topic=other");
-        Checkpoint stored = new Checkpoint(10, "id", -7).forRule(rule, true, () -> 1);
+        Checkpoint stored = new Checkpoint(10, "id", -7).forRule(rule, () -> 1);
 
         assertThat(stored).isEqualTo(new Checkpoint(10, "id", -7, rule));
-        assertThat(stored.forRule(rule, true, () -> 1)).isEqualTo(stored);
-        assertThat(stored.forRule(other, true, () -> 1)).isEqualTo(new Checkpoint(10, "id", 1, other));
-        assertThat(stored.forRule(rule, false, () -> 1)).isEqualTo(new Checkpoint(10, "id", -7));
-        assertThat(stored.forRule(other, false, () -> 1)).isEqualTo(new Checkpoint(10, "id", 1));
+        assertThat(stored.forRule(rule, () -> 1)).isEqualTo(stored);
+        assertThat(stored.forRule(other, () -> 1)).isEqualTo(new Checkpoint(10, "id", 1, other));
         assertThat(Checkpoint.parse(stored.metadata(""))).isEqualTo(stored);
         assertThat(Checkpoint.parse(stored.metadata(" cluster 7"))).isEqualTo(stored);
         assertThat(Checkpoint.clusterOf(stored.metadata(" cluster 7"))).isEqualTo("cluster");

@@ -12,8 +12,6 @@ import java.time.Duration;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs the cluster simulation with {@link SimulatedSources}. {@code -Dcovey.source.seed=SEED} and {@code
@@ -57,10 +55,10 @@ class SourceSimulationTest {
     }
 
     @Tag("slow")
-    @ParameterizedTest
-    @MethodSource("io.covey.testkit.scenario.Release#sampledFormats")
+    @Test
     @Tag("sampled")
-    void nothingIsLostInARollingUpgrade(int format) {
+    void nothingIsLostInARollingUpgrade() {
+        int format = FormatVersion.OLDEST;
         ClusterSimulation.Report report =
                 run(SimulatedReleases.firstSeedFrom(format), new SimulatedSources(UnaryOperator.identity()));
 

@@ -5,12 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.config.ConfigurationLoader;
+import io.covey.source.MemoryStore;
 import io.covey.source.kafka.KafkaLog;
 import io.covey.source.log.Checkpoint;
 import io.covey.source.log.PartitionFeed;
 import io.covey.source.log.RecordLog;
 import io.covey.source.log.SourceRecord;
-import io.covey.source.log.SourceStore;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -72,7 +72,7 @@ class KafkaErrorsTest {
                 "sources.test.start=earliest",
                 "sources.test.properties=interceptor.classes=" + FailingPoll.class.getName());
         return KafkaLog.read(ConfigurationLoader.load(null, Map.of(), keys), "test", List.of(topic), topic)
-                .open(events, SourceStore.inMemory(), false);
+                .open(events, new MemoryStore(), false);
     }
 
     @Test

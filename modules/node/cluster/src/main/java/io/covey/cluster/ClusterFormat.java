@@ -31,16 +31,12 @@ public final class ClusterFormat {
     private static final String LIMIT = "covey.format.limit";
     private static final String STORED = "covey.format.stored";
 
-    /** The only one of these attributes that Covey 0.1 has. It disables features beside a member that lacks it. */
-    private static final String FEATURE_LEVEL = "covey.feature-level";
-
-    private static final int LEVEL_OF_OLDEST = 5;
-
     /** Begins the key under which a member publishes a limit that a reload has raised. Its UUID follows. */
     private static final String RAISED_LIMIT = "format-limit/";
 
-    /** Releases before this version know only the limit that a member had when it joined. */
-    private static final int READS_RAISED_LIMITS = 14;
+    private static final String RELEASE_THE_HOLD =
+            ", but a rolling upgrade needs format version " + FormatVersion.OLDEST
+                    + "; with Covey 0.5 on every node, set cluster.format-version to auto, run covey reload, and wait until covey status shows that version (docs/guides/operate/upgrading.md)";
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterFormat.class);
 
@@ -72,13 +68,7 @@ public final class ClusterFormat {
         attributes
                 .setAttribute(SUPPORTED, Integer.toString(FormatVersion.NEWEST))
                 .setAttribute(LIMIT, Integer.toString(limit))
-                .setAttribute(STORED, Integer.toString(version))
-                .setAttribute(FEATURE_LEVEL, Integer.toString(LEVEL_OF_OLDEST));
-    }
-
-    /** Returns whether a member's release responds to the queries of a version. Queries store nothing, so a hold does not apply. */
-    public static boolean supports(Member member, int wanted) {
-        return supportOf(member).supported() >= wanted;
+                .setAttribute(STORED, Integer.toString(version));
     }
 
     private static Support supportOf(Member member) {
@@ -86,8 +76,7 @@ public final class ClusterFormat {
     }
 
     private static Support supportOf(Address address, Map<String, String> attributes) {
-        boolean released = number(attributes, FEATURE_LEVEL, 0) >= LEVEL_OF_OLDEST;
-        int supported = number(attributes, SUPPORTED, released ? FormatVersion.OLDEST : FormatVersion.OLDEST - 1);
+        int supported = number(attributes, SUPPORTED, 0);
         return new Support(
                 attributes.getOrDefault(MemberNames.ATTRIBUTE, address.toString()),
                 supported,
@@ -126,7 +115,10 @@ public final class ClusterFormat {
         if (node.supported() < FormatVersion.OLDEST) {
             throw new IllegalStateException(
                     "node " + node.node()
-                            + " runs a build that is too old for a rolling upgrade; stop all nodes, then start all of them with the same release (docs/guides/operate/upgrading.md)");
+                            + " runs a release before 0.5, which is too old for a rolling upgrade; take a backup, stop all nodes, and start the new release on the same disks (docs/guides/operate/upgrading.md)");
+        }
+        if (node.limit() < FormatVersion.OLDEST) {
+            throw new IllegalStateException(node.describe() + RELEASE_THE_HOLD);
         }
         throw new IllegalStateException("the cluster's data has format version " + needed + ", but " + node.describe()
                 + ". The version cannot be lowered; "
@@ -207,9 +199,6 @@ public final class ClusterFormat {
      * all decisions rest. Call it periodically once the cluster is formed.
      */
     public void exchangeLimits(Collection<Member> members, IMap<String, Object> registry, Executor thread) {
-        if (!members.stream().allMatch(member -> supports(member, READS_RAISED_LIMITS))) {
-            return;
-        }
         for (Member member : members) {
             String key = RAISED_LIMIT + member.getUuid();
             if (member.localMember() && hasRaisedLimit) {

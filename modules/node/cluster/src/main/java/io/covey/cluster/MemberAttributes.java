@@ -20,7 +20,7 @@ public final class MemberAttributes {
     /** Whether the member stores spilled messages. */
     public static final String SPILL = "covey.spill";
 
-    /** Present if the member responds to health probes and applies exclusions. */
+    /** Covey 0.5 probes only the members that have this attribute. */
     public static final String EXCLUSION = "covey.exclusion";
 
     /** The attribute that Vert.x reads its node id from. */

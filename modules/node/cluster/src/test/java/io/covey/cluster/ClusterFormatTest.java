@@ -22,10 +22,19 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class ClusterFormatTest {
     private static final Address ADDRESS = new Address(InetAddress.getLoopbackAddress(), 5701);
-    private static final Map<String, String> RELEASE_0_1 =
-            Map.of(MemberNames.ATTRIBUTE, "old", "covey.feature-level", "5");
+    private static final Map<String, String> PREVIOUS = release(OLDEST, OLDEST);
 
     private final ClusterFormat format = new ClusterFormat(ClusterStorage.none(), NEWEST);
+
+    private static Map<String, String> release(int supported, int limit) {
+        return Map.of(
+                MemberNames.ATTRIBUTE,
+                "old",
+                "covey.format.supported",
+                Integer.toString(supported),
+                "covey.format.limit",
+                Integer.toString(limit));
+    }
 
     private Member member(String name, boolean local, boolean starting) {
         MemberAttributeConfig config = new MemberAttributeConfig().setAttribute(MemberNames.ATTRIBUTE, name);
@@ -54,20 +63,32 @@ class ClusterFormatTest {
 
     @Test
     void thePreviousReleaseJoinsOnlyBeforeTheRaise() {
-        format.admit(ADDRESS, RELEASE_0_1);
+        format.admit(ADDRESS, PREVIOUS);
         format.poll(List.of(member("a", true, false)), 1);
         assertThat(format.status().waitsFor()).startsWith("node old runs a release");
 
         format.adopt(NEWEST);
-        assertThatThrownBy(() -> format.admit(ADDRESS, RELEASE_0_1)).hasMessageContaining("upgrade that node");
-        Member old = new MemberImpl.Builder(ADDRESS).attributes(RELEASE_0_1).build();
+        assertThatThrownBy(() -> format.admit(ADDRESS, PREVIOUS)).hasMessageContaining("upgrade that node");
+        Member old = new MemberImpl.Builder(ADDRESS).attributes(PREVIOUS).build();
         assertThatThrownBy(() -> format.check(List.of(old))).hasMessageContaining("upgrade that node");
     }
 
     @Test
-    void anEarlierBuildNeverJoins() {
-        assertThatThrownBy(() -> format.admit(ADDRESS, Map.of("covey.feature-level", "4")))
-                .hasMessageContaining("stop all nodes");
+    void anEarlierReleaseOrHoldIsRejectedWithItsUpgradeStep() {
+        Map.of(
+                        Map.<String, String>of(),
+                        "stop all nodes",
+                        release(OLDEST - 1, OLDEST - 1),
+                        "stop all nodes",
+                        release(OLDEST, OLDEST - 1),
+                        "run covey reload")
+                .forEach((attributes, step) -> {
+                    assertThatThrownBy(() -> format.admit(ADDRESS, attributes)).hasMessageContaining(step);
+                    Member old = new MemberImpl.Builder(ADDRESS)
+                            .attributes(attributes)
+                            .build();
+                    assertThatThrownBy(() -> format.check(List.of(old))).hasMessageContaining(step);
+                });
     }
 
     @Test

@@ -115,10 +115,12 @@ public final class ClusterKeys {
 
     public static final Key<String> FORMAT_VERSION = KEYS.define("cluster.format-version")
             .describe("newest format version that the cluster or standalone node may write; 14 keeps a rollback to"
-                    + " Covey 0.5 possible, 13 to 0.4, 12 to 0.3, 9 to 0.2, and 8 to 0.1; auto: the newest that all"
+                    + " Covey 0.5 possible; auto: the newest that all"
                     + " nodes support")
+            .remedy(
+                    "To upgrade from a lower version, set auto on Covey 0.5 and reload, or take a backup, stop all nodes and start them without the hold (docs/guides/operate/upgrading.md)")
             .reloadableFromFile()
-            .choice("auto", List.of("auto", "8", "9", "10", "11", "12", "13", "14", "15"));
+            .choice("auto", List.of("auto", "14", "15"));
 
     public static final Key<Integer> PARTITIONS = KEYS.define("cluster.partitions")
             .describe("number of partitions that the data is divided into; changing it needs a backup and"

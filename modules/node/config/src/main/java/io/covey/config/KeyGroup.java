@@ -27,6 +27,7 @@ final class KeyGroup {
         private final String name;
         private String description = "";
         private EquivalentNames peers = EquivalentNames.NONE;
+        private String remedy = "";
         private boolean tuning;
         private Setting.Reloading reloading = Setting.Reloading.NONE;
         private List<String> allowed = List.of();
@@ -45,6 +46,12 @@ final class KeyGroup {
         /** Sets the names of the equivalent settings in other brokers. An empty string means that there is none. */
         Builder knownAs(String emqx, String hivemq, String mosquitto) {
             peers = new EquivalentNames(emqx, hivemq, mosquitto, peers.verneMq());
+            return this;
+        }
+
+        /** Sets what the error for an invalid value adds to the allowed values. */
+        Builder remedy(String text) {
+            remedy = text;
             return this;
         }
 
@@ -154,7 +161,8 @@ final class KeyGroup {
 
         private <T> Key<T> register(
                 Setting.Type type, @Nullable String defaultValue, BiFunction<Configuration, String, T> reader) {
-            settings.add(new Setting(name, type, defaultValue, allowed, range, description, peers, tuning, reloading));
+            settings.add(new Setting(
+                    name, type, defaultValue, allowed, range, description, peers, tuning, reloading, remedy));
             return new Key<>(name, reader);
         }
     }

@@ -53,7 +53,8 @@ public final class OptionSection {
                 "an option that a plugin defines; masked, because it may be a secret",
                 Setting.EquivalentNames.NONE,
                 false,
-                reloadable ? Setting.Reloading.FILE_OR_OVERRIDE : Setting.Reloading.NONE);
+                reloadable ? Setting.Reloading.FILE_OR_OVERRIDE : Setting.Reloading.NONE,
+                "");
     }
 
     /** Returns whether a full key is an option of a plugin or a sink. */

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param peers the names of the equivalent settings in other brokers
  * @param tuning whether the reference lists the key among the tuning keys
  * @param reloading how a running node applies changes; new limits apply to new connections
+ * @param remedy what the error for an invalid value adds to the allowed values, or the empty string
  */
 record Setting(
         String key,
@@ -31,8 +32,8 @@ record Setting(
         String description,
         EquivalentNames peers,
         boolean tuning,
-        Reloading reloading) {
-
+        Reloading reloading,
+        String remedy) {
     private static final Pattern ENTRY_NAME = Pattern.compile("[a-z0-9][a-z0-9-]*");
 
     /** Identity providers name tenants, and clients name groups. Both may use capital letters and underscores. */
@@ -169,8 +170,8 @@ record Setting(
         String normal = normal(unquoted(TextFile.strip(value)));
         if (normal == null) {
             String shown = isSecret() ? "a secret value" : "'" + SettingMask.misplaced(concreteKey, value) + "'";
-            throw new ConfigurationException(
-                    concreteKey + ": " + shown + " (from " + source + ") is not allowed; expected " + allowedValues());
+            throw new ConfigurationException(concreteKey + ": " + shown + " (from " + source
+                    + ") is not allowed; expected " + allowedValues() + (remedy.isEmpty() ? "" : ". " + remedy));
         }
         return normal;
     }

@@ -597,7 +597,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     }
 
     private static String refusalLabel(ReasonCode reason, @Nullable QuotaReason quota) {
-        return lower(quota == null ? reason.name() : quota.name() + (quota == QuotaReason.UPGRADE ? "" : "_FULL"));
+        return lower(quota == null ? reason.name() : quota.name() + "_FULL");
     }
 
     /** Returns how many messages were dropped for a reason since the process started. */

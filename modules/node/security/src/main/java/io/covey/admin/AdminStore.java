@@ -2,7 +2,6 @@ package io.covey.admin;
 
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.AdminRecords;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.Message;
 import io.vertx.core.json.JsonObject;
 import java.util.EnumSet;
@@ -185,8 +184,8 @@ final class AdminStore {
     }
 
     /** Runs a task while no other node runs one. */
-    <T> T exclusively(int formatVersion, Supplier<T> task) {
-        return lock.whileHeld(formatVersion >= FormatVersion.FENCED_RECORDS, task);
+    <T> T exclusively(Supplier<T> task) {
+        return lock.whileHeld(task);
     }
 
     /** Returns the cluster time at which a record was written, or 0 if there is none. */

@@ -116,12 +116,12 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
         this.node = node;
         this.store = new AdminStore(transport, clusterMillis, TIMEOUT_MILLIS, this::onChange);
         this.aclHistory = new StoredAclHistory(store, this::onRulesRecorded);
-        this.userRecords = new UserRecords(
-                store, new SpreadUsers(transport, TIMEOUT_MILLIS), aclHistory, node::formatVersion, this::revokeSoon);
+        this.userRecords =
+                new UserRecords(store, new SpreadUsers(transport, TIMEOUT_MILLIS), aclHistory, this::revokeSoon);
         store.onSync(userRecords::refresh);
-        this.users = new Users(store, userRecords, node::formatVersion);
+        this.users = new Users(store, userRecords);
         this.bans = new Bans(store);
-        this.tokens = new ApiTokens(store, node::formatVersion);
+        this.tokens = new ApiTokens(store);
         this.overrides = new Overrides(store, node);
         this.audit = new AuditEntries(store);
         this.lastBackup = new LastBackup(store, node);
@@ -271,11 +271,7 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
     /** Returns the key that signs dashboard sessions. If there is none yet, starts creating it, and returns "". */
     public String sessionKey() {
         JsonObject stored = store.get(RecordKind.IDENTITY, SESSION_KEY);
-        if (stored == null
-                && pending().isEmpty()
-                && !thread.isShutdown()
-                && node.formatVersion() >= FormatVersion.SIGNED_SESSIONS
-                && isCreatingKey.compareAndSet(false, true)) {
+        if (stored == null && pending().isEmpty() && !thread.isShutdown() && isCreatingKey.compareAndSet(false, true)) {
             var unused = change(this::createSessionKey).whenComplete((created, failure) -> {
                 isCreatingKey.set(false);
                 if (failure != null) {
@@ -384,7 +380,7 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
         if (!isClustered) {
             return run(task);
         }
-        return run(() -> store.exclusively(node.formatVersion(), () -> {
+        return run(() -> store.exclusively(() -> {
             overrides.reconcile();
             return task.get();
         }));

@@ -3,7 +3,6 @@ package io.covey.admin;
 import io.covey.auth.grant.Grant;
 import io.covey.auth.grant.ManagementRole;
 import io.covey.auth.hash.Digest;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.config.ConfigurationException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -15,7 +14,6 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.function.IntSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +32,6 @@ public final class ApiTokens {
     private static final String CREATED_AT = "createdAt";
 
     private final AdminStore store;
-    private final IntSupplier formatVersion;
     private final SecureRandom random = new SecureRandom();
     private volatile Map<String, Token> byDigest = Map.of();
 
@@ -45,8 +42,7 @@ public final class ApiTokens {
      */
     public record Token(String name, Grant grant, String createdAt) {}
 
-    ApiTokens(AdminStore store, IntSupplier formatVersion) {
-        this.formatVersion = formatVersion;
+    ApiTokens(AdminStore store) {
         this.store = store;
     }
 
@@ -117,11 +113,6 @@ public final class ApiTokens {
                 .put(OPERATES, role == ManagementRole.OPERATE)
                 .put(CREATED_AT, token.createdAt());
         if (role != ManagementRole.OPERATE && role != ManagementRole.READ) {
-            if (formatVersion.getAsInt() < FormatVersion.SCOPED_TOKENS) {
-                throw new ConfigurationException("the role " + role.label() + " needs format version "
-                        + FormatVersion.SCOPED_TOKENS + ", because earlier releases would let the token read"
-                        + " everything; complete the upgrade first");
-            }
             json.put(ROLE, role.label()).put(TOPICS, new JsonArray(token.grant().topics()));
         }
         return Change.put(RecordKind.TOKEN, token.name(), json);

@@ -1,6 +1,5 @@
 package io.covey.admin;
 
-import io.covey.bucket.model.FormatVersion;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.List;
@@ -20,9 +19,6 @@ public final class LastBackup {
 
     private final AdminStore store;
     private final Administration.Node node;
-
-    /** The cluster time of a backup that the format version did not allow to store, or 0. */
-    private volatile long unstoredMillis;
 
     private boolean wasStoreFull;
 
@@ -61,9 +57,6 @@ public final class LastBackup {
     }
 
     private void storeLineage() {
-        if (node.formatVersion() < FormatVersion.BACKUP_LINEAGE) {
-            return;
-        }
         String id = node.backupId();
         JsonObject stored = store.get(RecordKind.IDENTITY, LINEAGE);
         if (id.isEmpty() || (stored != null && id.equals(stored.getString("cluster")))) {
@@ -85,16 +78,12 @@ public final class LastBackup {
 
     /** Records a backup that has just been completed. Must run in {@link Administration#run}. */
     public void record() {
-        if (node.formatVersion() >= FormatVersion.LAST_BACKUP) {
-            store.write(List.of(Change.put(RecordKind.IDENTITY, KEY, new JsonObject())));
-        } else {
-            unstoredMillis = store.nowMillis();
-        }
+        store.write(List.of(Change.put(RecordKind.IDENTITY, KEY, new JsonObject())));
     }
 
     /** Returns the age of the last backup, or -1 if this node knows of none. Thread-safe. */
     public long ageSeconds() {
-        long millis = Math.max(unstoredMillis, store.modifiedMillis(RecordKind.IDENTITY, KEY));
+        long millis = store.modifiedMillis(RecordKind.IDENTITY, KEY);
         return millis == 0 ? -1 : TimeUnit.MILLISECONDS.toSeconds(Math.max(0, store.nowMillis() - millis));
     }
 }

@@ -104,7 +104,6 @@ public final class UserImportPlan {
         String name = entry.name();
         JsonObject user = users.existing(name);
         if (entry.hash() != null) {
-            users.requireVerifiable(entry.hash());
             if (!user.containsKey(Users.HASH)) {
                 firstPasswords.add(name);
             }

@@ -1,7 +1,6 @@
 package io.covey.admin;
 
 import io.covey.bucket.model.AdminRecords;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.Message;
 import io.vertx.core.json.JsonObject;
 import java.nio.ByteBuffer;
@@ -19,7 +18,6 @@ import java.util.Spliterators;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -47,20 +45,13 @@ final class UserRecords {
     private final SpreadUsers spread;
     private final HeldUsers held;
     private final StoredAclHistory history;
-    private final IntSupplier formatVersion;
     /** The spread users that the current task has read or written. */
     private Map<String, Optional<Message>> ofTask = new HashMap<>();
 
-    UserRecords(
-            AdminStore store,
-            SpreadUsers spread,
-            StoredAclHistory history,
-            IntSupplier formatVersion,
-            Runnable onChange) {
+    UserRecords(AdminStore store, SpreadUsers spread, StoredAclHistory history, Runnable onChange) {
         this.history = history;
         this.store = store;
         this.spread = spread;
-        this.formatVersion = formatVersion;
         this.held = new HeldUsers(spread, this::mayBeSpread, onChange);
     }
 
@@ -187,8 +178,7 @@ final class UserRecords {
         List<Change> changes = history.withMarkers(requested);
         Predicate<Change> isSpread = change -> change.kind() == RecordKind.USER && isSpreadable(change.key());
         List<Change> ofSpread = changes.stream().filter(isSpread).toList();
-        boolean beginsSpreading = formatVersion.getAsInt() >= FormatVersion.SPREAD_USERS
-                && store.records(RecordKind.USER).size() + ofSpread.size() > CACHED_MAX;
+        boolean beginsSpreading = store.records(RecordKind.USER).size() + ofSpread.size() > CACHED_MAX;
         if (ofSpread.isEmpty() || !(isSpreading() || beginsSpreading)) {
             store.write(changes);
             return;

@@ -1,7 +1,6 @@
 package io.covey.admin;
 
 import io.covey.access.AccessRules;
-import io.covey.auth.hash.SaltedDigest;
 import io.covey.auth.password.ClusterAccounts;
 import io.covey.auth.password.PasswordFile;
 import io.covey.auth.password.PasswordFileException;
@@ -25,7 +24,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -49,9 +47,6 @@ public final class Users {
     /** Each connection parses its user's rules, so there may be only so many per user and per role. */
     static final int RULES_MAX = 1_000;
 
-    /** From this format version on, all nodes apply a user's record with every provider, and verify salted digests. */
-    private static final int FORMAT_ALL_PROVIDERS = 9;
-
     /** Stands for a spread user that is not held, so that a missing lookup grants no access. */
     private static final ClusterAccounts.User UNREAD = new ClusterAccounts.User(null, true, "");
 
@@ -59,7 +54,6 @@ public final class Users {
 
     private final AdminStore store;
     private final UserRecords records;
-    private final IntSupplier formatVersion;
     private volatile boolean hasScram;
 
     /**
@@ -111,9 +105,8 @@ public final class Users {
         }
     }
 
-    Users(AdminStore store, UserRecords records, IntSupplier formatVersion) {
+    Users(AdminStore store, UserRecords records) {
         this.records = records;
-        this.formatVersion = formatVersion;
         this.store = store;
         this.rehashed = new RehashedUsers(store, records);
     }
@@ -358,11 +351,6 @@ public final class Users {
         return new UserImportPlan(this, records, file, isInFile);
     }
 
-    /** Returns whether nodes of Covey 0.1 can still be in the cluster. */
-    public boolean mayHaveOldNodes() {
-        return formatVersion.getAsInt() < FORMAT_ALL_PROVIDERS;
-    }
-
     JsonObject existing(String name) {
         JsonObject user = records.json(RecordKind.USER, name);
         if (user == null) {
@@ -398,17 +386,9 @@ public final class Users {
         return new JsonArray(rules.stream().map(String::strip).toList());
     }
 
-    void requireVerifiable(@Nullable String hash) {
-        if (hash != null && SaltedDigest.isOne(hash) && mayHaveOldNodes()) {
-            throw new ConfigurationException("Covey 0.1 cannot verify MD5 and SHA hashes, so they need format version "
-                    + FORMAT_ALL_PROVIDERS + "; complete the upgrade first; no user was imported");
-        }
-    }
-
     /** Returns the change that replaces a user. Without a hash, the user keeps the current password. */
     Change importChange(StateImport.User user, @Nullable String hash, PasswordFile file) {
         String name = user.name();
-        requireVerifiable(hash);
         requireName(name);
         if (user.isDeleted()) {
             if (hash != null) {

@@ -37,15 +37,11 @@ final class WriteLock {
 
     /**
      * Runs a task while holding the lock. The cache then has all changes of the previous holders.
-     *
-     * @param isFenced whether the cluster's format version has fencing tokens
      */
-    <T> T whileHeld(boolean isFenced, Supplier<T> task) {
+    <T> T whileHeld(Supplier<T> task) {
         try {
             acquire();
-            if (isFenced) {
-                takeToken();
-            }
+            takeToken();
             return task.get();
         } finally {
             token = 0;

@@ -98,9 +98,6 @@ class AdministrationTest {
 
     @Test
     void aRestoredClusterKnowsTheFirstOfItsOriginals() {
-        a.formatVersion = FormatVersion.BACKUP_LINEAGE - 1;
-        assertThat(a.beginBackup("held")).isEmpty();
-        a.formatVersion = FormatVersion.BACKUP_LINEAGE;
         assertThat(a.beginBackup("first")).isEmpty();
         assertThat(a.beginBackup("")).as("a drill").isEmpty();
 

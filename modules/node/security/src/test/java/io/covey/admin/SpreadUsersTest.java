@@ -18,7 +18,6 @@ import io.covey.broker.spi.Peer;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.AdminRecords;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.Partitions;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationLoader;
@@ -73,7 +72,6 @@ class SpreadUsersTest implements RecordTransport, Administration.Node {
             .open(AccessRules.open(configuration, DenialListener.NONE), new VerifiedPasswordCache(), reader);
     private final AtomicInteger finds = new AtomicInteger();
     private final AtomicInteger scans = new AtomicInteger();
-    private volatile int format = FormatVersion.SPREAD_USERS;
     private volatile boolean failsAfterWrite;
 
     @Override
@@ -98,9 +96,14 @@ class SpreadUsersTest implements RecordTransport, Administration.Node {
         records.forEach(record -> partitionOf(record.topic())
                 .write(List.of(record), token, stored -> results.addAll(stored.orElseThrow())));
         done.accept(
-                failsAfterWrite && AdminRecords.isSpread(records.get(0).topic())
+                failsAfterWrite && AdminRecords.isSpread(records.get(0).topic()) && !isFence(records.get(0))
                         ? Optional.empty()
                         : Optional.of(results));
+    }
+
+    /** A change has no effect if its fence fails. */
+    private static boolean isFence(Message record) {
+        return record.topic().startsWith(AdminRecords.SPREAD_PREFIX + "\"fence");
     }
 
     private TestPartition partitionOf(String topic) {
@@ -113,11 +116,6 @@ class SpreadUsersTest implements RecordTransport, Administration.Node {
     @Override
     public void disconnectRevoked() {
         scans.incrementAndGet();
-    }
-
-    @Override
-    public int formatVersion() {
-        return format;
     }
 
     @AfterEach
@@ -167,7 +165,6 @@ class SpreadUsersTest implements RecordTransport, Administration.Node {
 
     @Test
     void aLateWriteOfASpreadUserDoesNotUndoItsDeletion() {
-        format = FormatVersion.FENCED_RECORDS;
         spread();
         TestPartition slow = timeOutPut("d1", new Users.Profile(List.of("allow #"), null, null));
 
@@ -181,7 +178,6 @@ class SpreadUsersTest implements RecordTransport, Administration.Node {
 
     @Test
     void aLateWriteDoesNotChangeAUserThatALaterHolderHasOnlyRead() {
-        format = FormatVersion.FENCED_RECORDS;
         spread();
         TestPartition slow = timeOutPut("late", new Users.Profile(List.of("allow #"), null, null));
 
@@ -195,7 +191,6 @@ class SpreadUsersTest implements RecordTransport, Administration.Node {
 
     @Test
     void aLateWriteDoesNotCreateAUserWithARoleThatWasDeletedAsUnused() {
-        format = FormatVersion.FENCED_RECORDS;
         spread();
         change(users -> users.putRole("admin", List.of("allow #")));
         TestPartition slow = timeOutPut("late", new Users.Profile(null, List.of("admin"), null));
@@ -276,23 +271,6 @@ class SpreadUsersTest implements RecordTransport, Administration.Node {
                 .isEqualTo(
                         names.stream().filter(name -> name.compareTo(after) > 0).toList());
         assertThat(reader.users().count()).isEqualTo(names.size());
-    }
-
-    @Test
-    void nothingIsSpreadWhileOlderNodesMayBePresent() {
-        format = FormatVersion.SPREAD_USERS - 1;
-        spread();
-        assertThat(connect("d7").reason()).isEqualTo(ReasonCode.SUCCESS);
-        assertThat(finds).hasValue(0);
-
-        format = FormatVersion.SPREAD_USERS;
-        CompletableFuture<?> earlier = reader.hold("new");
-        put("new", "allow x");
-        sync();
-        assertThat(finds).hasPositiveValue();
-        assertThat(reader.rules("new")).contains("allow x");
-        assertThat(earlier).isCompleted();
-        assertThat(reader.users().scan("", new TreeSet<>())).toIterable().hasSize(UserRecords.CACHED_MAX + 2);
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.covey.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.covey.bucket.model.FormatVersion;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -35,8 +34,7 @@ class WriteLockTest {
         ExecutorService threads = Executors.newFixedThreadPool(4);
         for (int i = 0; i < 4; i++) {
             AdminStore store = node();
-            threads.execute(() -> IntStream.range(0, 500)
-                    .forEach(round -> store.exclusively(FormatVersion.NEWEST, () -> increment(store))));
+            threads.execute(() -> IntStream.range(0, 500).forEach(round -> store.exclusively(() -> increment(store))));
         }
         threads.shutdown();
 
@@ -49,15 +47,14 @@ class WriteLockTest {
         AdminStore stalled = node();
         AdminStore other = node();
 
-        assertThatThrownBy(() -> stalled.exclusively(FormatVersion.NEWEST, () -> {
+        assertThatThrownBy(() -> stalled.exclusively(() -> {
                     partition.advance(WriteLock.LEASE_MILLIS);
-                    other.exclusively(FormatVersion.NEWEST, () -> increment(other));
+                    other.exclusively(() -> increment(other));
                     return increment(stalled);
                 }))
                 .hasMessageContaining("lost its lock");
 
-        assertThat(other.exclusively(FormatVersion.NEWEST, () -> increment(other)))
-                .isEqualTo(2);
+        assertThat(other.exclusively(() -> increment(other))).isEqualTo(2);
     }
 
     /** The second node's clock is behind, so its token must come from the record. */
@@ -67,7 +64,7 @@ class WriteLockTest {
         AdminStore other = new AdminStore(partition, () -> partition.nowMillis - behindMillis, 0, kinds -> {});
         timeOutIncrement();
 
-        other.exclusively(FormatVersion.NEWEST, () -> increment(other) + increment(other));
+        other.exclusively(() -> increment(other) + increment(other));
         partition.applyDelayed();
 
         assertThat(increment(node())).isEqualTo(3);
@@ -78,7 +75,7 @@ class WriteLockTest {
         AdminStore other = node();
         timeOutIncrement();
 
-        other.exclusively(FormatVersion.NEWEST, () -> {
+        other.exclusively(() -> {
             partition.applyDelayed();
             return true;
         });
@@ -89,37 +86,27 @@ class WriteLockTest {
     private void timeOutIncrement() {
         AdminStore slow = node();
         partition.isDelayed = records -> RecordKind.of(records.get(0).topic()) == RecordKind.SETTING;
-        assertThatThrownBy(() -> slow.exclusively(FormatVersion.NEWEST, () -> increment(slow)))
-                .hasMessageContaining("may still take effect");
+        assertThatThrownBy(() -> slow.exclusively(() -> increment(slow))).hasMessageContaining("may still take effect");
         partition.isDelayed = records -> false;
     }
 
     @Test
     void tokensGrowAlsoIfTheirRecordIsLost() {
         AdminStore before = node();
-        long first = before.exclusively(FormatVersion.NEWEST, before::lockToken);
+        long first = before.exclusively(before::lockToken);
         partition.restartEmpty();
         partition.advance(1);
         AdminStore after = node();
 
-        assertThat(after.exclusively(FormatVersion.NEWEST, after::lockToken)).isGreaterThan(first);
+        assertThat(after.exclusively(after::lockToken)).isGreaterThan(first);
         assertThat(after.lockToken()).as("without the lock").isZero();
-    }
-
-    @Test
-    void anOlderFormatHasNoTokens() {
-        AdminStore store = node();
-
-        assertThat(store.exclusively(FormatVersion.FENCED_RECORDS - 1, store::lockToken))
-                .isZero();
-        assertThat(store.records(RecordKind.IDENTITY)).isEmpty();
     }
 
     @Test
     void aLongChangeRenewsItsLease() {
         AdminStore store = node();
 
-        int count = store.exclusively(FormatVersion.NEWEST, () -> {
+        int count = store.exclusively(() -> {
             for (int i = 0; i < 5; i++) {
                 partition.advance(WriteLock.LEASE_MILLIS / 2);
                 increment(store);

@@ -30,7 +30,6 @@ public final class SubscriptionsApi {
             .id("getSharedGroup")
             .summary("Measure a Shared Subscription group for one second, and list its members, lagging ones first")
             .error(404, "The group does not exist")
-            .error(409, "The cluster is at format version 8")
             .build(GroupKey.class, GroupDetails.class);
 
     public static final Endpoint<Void, GroupDropList> GROUP_DROPS = Endpoint.get("/api/v1/subscriptions/drops")

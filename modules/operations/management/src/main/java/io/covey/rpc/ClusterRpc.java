@@ -137,7 +137,7 @@ public final class ClusterRpc implements RpcHandler {
             names.clear();
         }
         result.answers().forEach((node, text) -> {
-            JsonObject json = method.upgrade().apply(new JsonObject(Buffer.buffer(text)));
+            JsonObject json = new JsonObject(Buffer.buffer(text));
             RpcResult.Sender from = ApiJson.read(json, RpcResult.Sender.class);
             names.put(node, from.node());
             responses.add(new RpcResult.Response<>(from, ApiJson.read(json, method.response())));

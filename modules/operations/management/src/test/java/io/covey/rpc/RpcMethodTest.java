@@ -16,14 +16,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class RpcMethodTest {
-    private static final RpcMethod<Request, Response> METHOD =
-            new RpcMethod<>("sample", Request.class, Response.class, RpcMethod.addingNodeTo("items"));
+    private static final RpcMethod<Request, Response> METHOD = new RpcMethod<>("sample", Request.class, Response.class);
 
     private final Vertx vertx = Vertx.vertx();
 
     record Request(String name, List<Long> added, byte[] data) {}
 
-    record Item(String node, int count) {}
+    record Item(int count) {}
 
     record Response(List<Item> items, @Nullable String added) {}
 
@@ -33,7 +32,7 @@ class RpcMethodTest {
     }
 
     @Test
-    void sendsTheJsonThatEarlierReleasesReadAndCompletesTheirResponses() throws Exception {
+    void sendsTheJsonThatEarlierReleasesReadAndReadsTheirResponses() throws Exception {
         CompletableFuture<JsonObject> sent = new CompletableFuture<>();
         byte[] older = "{\"node\":\"b\",\"items\":[{\"count\":3}],\"unknown\":1}".getBytes(StandardCharsets.UTF_8);
         ClusterRpc rpc = new ClusterRpc(vertx, "a", (node, request, millis, done) -> {
@@ -44,8 +43,7 @@ class RpcMethodTest {
 
         rpc.ask(METHOD, new Request("x", List.of(), new byte[] {-1, -2}), result::complete);
 
-        assertThat(result.get(10, TimeUnit.SECONDS).all())
-                .containsExactly(new Response(List.of(new Item("b", 3)), null));
+        assertThat(result.get(10, TimeUnit.SECONDS).all()).containsExactly(new Response(List.of(new Item(3)), null));
         assertThat(sent.get().getString("question")).isEqualTo("sample");
         assertThat(sent.get().getBinary("data")).containsExactly(-1, -2);
     }

@@ -129,9 +129,7 @@ final class NodeParts {
                 .usePasswords(passwords, settings.configuration().get(AuthKeys.REHASH_PASSWORDS), this::countRehashes);
         metrics.addFormatVersion(() -> running.serving() == null ? 0 : administration.formatVersion());
         this.sources = new NodeSources(
-                settings,
-                sinks.deadLetters(),
-                new ClusterSourceStore(administration.state(), administration::formatVersion, backend::dataId));
+                settings, sinks.deadLetters(), new ClusterSourceStore(administration.state(), backend::dataId));
         metrics.addSinks(sources::report);
         load.account().measureSources(sources.sources()::bufferedBytes);
         metrics.addAccount(load.account());

@@ -156,8 +156,8 @@ class BackupJobsTest {
 
     @Test
     void theRestoreGetsTheHold() {
-        assertThat(Manifests.maps(Manifests.at(restorePod(RESTORE + "\nformatVersion: 12"), "spec.containers.0.env")))
-                .containsExactly(Map.of("name", "COVEY_CLUSTER_FORMAT_VERSION", "value", "12"));
+        assertThat(Manifests.maps(Manifests.at(restorePod(RESTORE + "\nformatVersion: 14"), "spec.containers.0.env")))
+                .containsExactly(Map.of("name", "COVEY_CLUSTER_FORMAT_VERSION", "value", "14"));
     }
 
     @Test

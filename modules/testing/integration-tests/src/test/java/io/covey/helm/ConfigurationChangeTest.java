@@ -65,7 +65,7 @@ class ConfigurationChangeTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "formatVersion: 13",
+                "formatVersion: 14",
                 "rebalance: auto",
                 "auth: {anonymous: true}",
                 "websocket: {enabled: true}",

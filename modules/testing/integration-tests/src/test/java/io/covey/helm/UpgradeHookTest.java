@@ -137,13 +137,13 @@ class UpgradeHookTest {
     @Test
     void aHoldBelowTheFormatVersionOfTheDataIsRejected() {
         FakeCluster.install(Chart.render("{}"));
-        Manifests held = Chart.renderWithHooks("formatVersion: 12");
-        FakeCluster.serveMetrics("# HELP covey_format_version 8\ncovey_format_version 13.0\n");
+        Manifests held = Chart.renderWithHooks("formatVersion: 14");
+        FakeCluster.serveMetrics("# HELP covey_format_version 8\ncovey_format_version 15.0\n");
 
         assertThat(problems(held))
-                .containsExactly("formatVersion: 12 is not allowed, because the data already has format version 13;"
-                        + " set auto or 13");
-        assertThat(problems(Chart.renderWithHooks("formatVersion: 13"))).isEmpty();
+                .containsExactly("formatVersion: 14 is not allowed, because the data already has format version 15;"
+                        + " set auto or 15");
+        assertThat(problems(Chart.renderWithHooks("formatVersion: 15"))).isEmpty();
         assertThat(warnings).isEmpty();
 
         FakeCluster.serveMetrics("covey_format_version 0.0\n");

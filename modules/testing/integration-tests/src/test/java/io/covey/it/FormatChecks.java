@@ -2,7 +2,6 @@ package io.covey.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.covey.bucket.model.FormatVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +24,7 @@ final class FormatChecks {
     private int versionOf(int node) throws IOException {
         String head =
                 Files.readAllLines(cluster.data(node).resolve("covey.node")).get(0);
-        return Math.max(FormatVersion.OLDEST, Integer.parseInt(head.substring(head.indexOf(' ') + 1)));
+        return Integer.parseInt(head.substring(head.indexOf(' ') + 1));
     }
 
     /** Waits until every node has had this version for longer than a raise takes. */

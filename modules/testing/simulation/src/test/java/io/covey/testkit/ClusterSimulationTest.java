@@ -6,7 +6,6 @@ import io.covey.bucket.model.FormatVersion;
 import io.covey.testkit.cluster.SimulatedReleases;
 import io.covey.testkit.cluster.SpillCounts;
 import io.covey.testkit.scenario.ClusterShape;
-import io.covey.testkit.scenario.Release;
 import io.covey.testkit.scenario.Tampering;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,16 +45,16 @@ class ClusterSimulationTest {
                 .isGreaterThan(SEEDS * 2L);
         assertMostSeedsSpill(
                 reports.stream().map(ClusterSimulation.Report::spill).toList());
-        assertEveryReleaseIsUpgraded(reports);
+        assertThePreviousReleaseIsUpgraded(reports);
         assertThat(reports).filteredOn(report -> report.logged() > 0).hasSizeGreaterThan(SEEDS / 4);
     }
 
-    private static void assertEveryReleaseIsUpgraded(List<ClusterSimulation.Report> reports) {
+    private static void assertThePreviousReleaseIsUpgraded(List<ClusterSimulation.Report> reports) {
         assertThat(reports).allSatisfy(report -> assertThat(report.formats())
                 .as("formats of seed %d", report.seed())
                 .startsWith(SimulatedReleases.initialFormat(report.seed(), Tampering.NONE))
                 .endsWith(FormatVersion.NEWEST));
-        assertThat(reports.stream().map(report -> report.formats().get(0))).containsAll(Release.upgradableFormats());
+        assertThat(reports.stream().map(report -> report.formats().get(0))).contains(FormatVersion.OLDEST);
     }
 
     private static void assertMostSeedsSpill(List<SpillCounts> counts) {

@@ -9,9 +9,7 @@ import io.covey.bucket.command.DeclarationCommand;
 import io.covey.bucket.command.DeclaredGroupsQuery;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
-import io.covey.bucket.model.GroupLayout;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeState;
 import java.util.ArrayList;
@@ -34,9 +32,6 @@ public final class DeclaredGroups {
     /** The most groups that a node's configuration may declare, and that a listing shows. */
     public static final int GROUPS_MAX = 1_000;
 
-    public static final String DELAY_UNSUPPORTED =
-            "retry-delay has no effect until the cluster has format version 13; finish the upgrade";
-
     private static final int POLL_MICROS = 2_000_000;
     private static final int RETRY_MICROS = 50_000;
     private static final int UNDECLARE_TIMEOUT_MICROS = 5_000_000;
@@ -52,8 +47,6 @@ public final class DeclaredGroups {
     private final Set<String> inFlight = new HashSet<>();
     private final List<Waiter> waiters = new ArrayList<>();
     private Map<String, GroupDeclaration> configured = Map.of();
-    /** The groups that are stored without their retry delay, until the format version has it. */
-    private final Set<String> incomplete = new TreeSet<>();
 
     private volatile Consumer<String> warnings = warning -> {};
     private boolean retrying;
@@ -88,16 +81,6 @@ public final class DeclaredGroups {
         this.lanes = lanes;
         this.queries = new BucketQueries(loop, status, lanes);
         this.spreadAfter = spreadAfter;
-    }
-
-    /** Returns whether the cluster's format version has declared groups. */
-    public boolean isSupported() {
-        return status.hasFormat(FormatVersion.DECLARED_GROUPS);
-    }
-
-    /** Returns as much of a declaration as the cluster's format version can store. */
-    public GroupDeclaration storable(GroupDeclaration declaration) {
-        return status.hasFormat(FormatVersion.ATTRIBUTED_FAILURES) ? declaration : declaration.withoutRetryDelay();
     }
 
     /** Sets the receiver of warnings about the declarations that this node stores. */
@@ -187,7 +170,7 @@ public final class DeclaredGroups {
 
     /** Until the node has the cluster's runtime overrides, its own file could revert them. */
     private boolean maySend() {
-        return status.takesClients() && state.isConfigured() && isSupported();
+        return status.takesClients() && state.isConfigured();
     }
 
     private void storePending() {
@@ -205,7 +188,7 @@ public final class DeclaredGroups {
         } else if (maySend()) {
             List.copyOf(pending).forEach(this::store);
         } else {
-            retryLater(isSupported() ? RETRY_MICROS : POLL_MICROS);
+            retryLater(RETRY_MICROS);
         }
     }
 
@@ -214,21 +197,16 @@ public final class DeclaredGroups {
         if (declaration == null || !inFlight.add(filter)) {
             return;
         }
-        GroupDeclaration sent = storable(declaration);
-        if (!sent.equals(declaration) && incomplete.add(filter)) {
-            warnings.accept(DELAY_UNSUPPORTED);
-        }
         laneOf(filter)
                 .submit(
                         new MaintenanceCommand.Rank(new DeclaredGroupsQuery(), GROUPS_MAX),
                         false,
-                        before -> warnOfReordering(filter, sent, (Result.Ranked) before));
-        int threshold =
-                GroupLayout.spreadAfter(spreadAfter, state.members().formatVersion() >= FormatVersion.SPREAD_BY_SIZE);
+                        before -> warnOfReordering(filter, declaration, (Result.Ranked) before));
+
         Result[] result = new Result[1];
         laneOf(filter)
                 .submit(
-                        new DeclarationCommand.Declare(filter, sent, threshold),
+                        new DeclarationCommand.Declare(filter, declaration, spreadAfter),
                         true,
                         new Lane.RouteWaiter(
                                 confirmed -> result[0] = confirmed, () -> stored(filter, declaration, result[0])));
@@ -292,11 +270,6 @@ public final class DeclaredGroups {
 
     private void measured(QueryPage<DeclaredGroup> page) {
         latest = page.first();
-        if (!incomplete.isEmpty() && status.hasFormat(FormatVersion.ATTRIBUTED_FAILURES) && inFlight.isEmpty()) {
-            incomplete.stream().filter(configured::containsKey).forEach(pending::add);
-            incomplete.clear();
-            storePending();
-        }
         Set<String> absent = new TreeSet<>(configured.keySet());
         page.first().forEach(item -> absent.remove(item.filter()));
         absent.removeIf(filter -> page.missing().contains(lanes.partitionOfShared(filter)));

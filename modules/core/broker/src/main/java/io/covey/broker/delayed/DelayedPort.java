@@ -94,11 +94,6 @@ public final class DelayedPort {
         return new Id(partitionOf(item.clientId()), item.key());
     }
 
-    /** Returns whether all nodes support {@link #list} and {@link #count}. */
-    public boolean hasPages() {
-        return queries.hasSlices();
-    }
-
     /**
      * Lists one page of the wanted messages, the earliest due first.
      *
@@ -176,17 +171,6 @@ public final class DelayedPort {
     /** Cancels one message. A partition that does not exist has no messages. */
     public void cancel(int partition, DelayedKey key, Consumer<Cancelled> done) {
         run(only(partition), sending(new DelayedCommand.Cancel(key)), done);
-    }
-
-    /** Cancels all messages that a query selects. */
-    public void cancel(DelayedQuery query, Consumer<Cancelled> done) {
-        int[] partitions = partitionsOf(query);
-        PagedQuery.Reader<DelayedQuery.Item> reader = queries.hasSlices()
-                ? queries.changing(
-                        query,
-                        (partition, item, counted) -> send(partition, new DelayedCommand.Cancel(item.key()), counted))
-                : sending(new DelayedCommand.CancelMatching(query));
-        run(partitions, reader, done);
     }
 
     private PagedQuery.Reader<DelayedQuery.Item> sending(DelayedCommand command) {

@@ -6,7 +6,6 @@ import io.covey.broker.runtime.ShardStatus;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.control.EventLoop;
 import io.covey.routing.ShardAddress;
 import java.util.ArrayList;
@@ -75,9 +74,7 @@ public final class Reconciler {
     }
 
     private void reconcile(int partition) {
-        if (!status.hasFormat(FormatVersion.PENDING_SESSIONS)) {
-            reconcile(partition, registry.ofPartition(partition));
-        } else if (!registry.ofPartition(partition).isEmpty()) {
+        if (!registry.ofPartition(partition).isEmpty()) {
             lanes.lane(partition)
                     .poll(new MaintenanceCommand.ListPendingSessions(self), false, result -> listed(partition, result));
         }

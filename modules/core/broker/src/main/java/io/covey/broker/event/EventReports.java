@@ -9,7 +9,6 @@ import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.DropReport;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.event.ClientDetails;
 import io.covey.bucket.model.event.ClientEvent;
 import io.covey.bucket.model.event.DeliveryOutcome;
@@ -214,10 +213,8 @@ public final class EventReports {
             reportLost(outcome.kind());
             return;
         }
-        DeliveryOutcome supported = status.hasFormat(FormatVersion.COMPLETE_OUTCOMES)
-                ? outcome
-                : new DeliveryOutcome(outcome.message().withSent(false), outcome.group(), outcome.reason());
-        receiver.lane().submit(new EventCommand.ReportOutcome(receiver.clientId(), supported, null), true, result -> {
+
+        receiver.lane().submit(new EventCommand.ReportOutcome(receiver.clientId(), outcome, null), true, result -> {
             if (result instanceof Result.QuotaExceeded) {
                 reportLost(outcome.kind());
             }

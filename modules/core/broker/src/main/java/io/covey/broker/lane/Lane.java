@@ -10,7 +10,6 @@ import io.covey.bucket.batch.BatchRejection;
 import io.covey.bucket.batch.BatchResult;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.control.EventLoop;
 import io.covey.protocol.pacing.Backoff;
 import io.covey.routing.ShardAddress;
@@ -303,7 +302,7 @@ public final class Lane implements BucketGateway.BatchCallback, BackPressureSour
             taken += awaiting.get(i) instanceof PollHandler ? 1 : 0;
         }
         polls -= taken;
-        return taken == awaiting.size() && status.hasFormat(FormatVersion.OWNER_READS);
+        return taken == awaiting.size();
     }
 
     private void attempt(Batch batch) {

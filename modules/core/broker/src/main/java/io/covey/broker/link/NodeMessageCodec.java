@@ -33,9 +33,9 @@ public final class NodeMessageCodec {
         LEASE_REQUEST,
         LEASE_GRANT,
         ROUTE_BATCH,
-        ROUTE_CONFIRM,
-        ROUTE_PULL,
-        ROUTE_SET,
+        RETIRED_3,
+        RETIRED_4,
+        RETIRED_5,
         ROUTE_DIGEST,
         HINTS,
         PUBLISHES,
@@ -53,7 +53,7 @@ public final class NodeMessageCodec {
         ROUTE_PAGE_REQUEST,
         ROUTE_PAGE_RESPONSE,
         TENANT_LOADS,
-        VERSIONED_ROUTE_CONFIRM;
+        ROUTE_CONFIRM;
 
         private static final Kind[] VALUES = values();
 
@@ -148,21 +148,16 @@ public final class NodeMessageCodec {
     }
 
     private static void writeConfirm(ControlMessage.RouteConfirm confirm, ByteWriter out) {
-        boolean versioned = confirm.listVersion() != ControlMessage.RouteConfirm.UNVERSIONED;
         List<ControlMessage.RouteConfirm.LeaseHolder> holders = confirm.leaseHolders();
-        kind(versioned ? Kind.VERSIONED_ROUTE_CONFIRM : Kind.ROUTE_CONFIRM, out)
+        kind(Kind.ROUTE_CONFIRM, out)
                 .i64(confirm.from())
                 .varLong(confirm.number())
-                .bool(confirm.witness());
-        if (versioned) {
-            out.bool(holders != null);
-        }
+                .bool(confirm.witness())
+                .bool(holders != null);
         if (holders != null) {
             ListCodec.write(holders, NodeMessageCodec::writeBacked, out);
         }
-        if (versioned) {
-            out.varLong(confirm.listVersion());
-        }
+        out.varLong(confirm.listVersion());
     }
 
     private static void writeForCore(NodeMessage message, ByteWriter out) {
@@ -194,12 +189,6 @@ public final class NodeMessageCodec {
         } else if (message instanceof ControlMessage.RoutePageResponse response) {
             response.shard().write(kind(Kind.ROUTE_PAGE_RESPONSE, out));
             response.page().write(out.varInt(response.shards()).i64(response.request()));
-        } else if (message instanceof ControlMessage.RoutePull pull) {
-            kind(Kind.ROUTE_PULL, out).i64(pull.from());
-        } else if (message instanceof ControlMessage.RouteSet set) {
-            set.shard().write(kind(Kind.ROUTE_SET, out));
-            out.varInt(set.shards()).varLong(set.version()).varInt(set.part()).varInt(set.parts());
-            ListCodec.write(set.routes(), NodeMessageCodec::writeRoute, out);
         } else if (message instanceof ControlMessage.RouteDigest digest) {
             kind(Kind.ROUTE_DIGEST, out).i64(digest.from());
             ListCodec.write(digest.partitions(), NodeMessageCodec::writePartitionDigest, out);
@@ -241,29 +230,18 @@ public final class NodeMessageCodec {
                         in.varLong(),
                         ListCodec.read(in, NodeMessageCodec::readPartitionDelta),
                         ListCodec.read(in, NodeMessageCodec::readShardDelta));
+            case RETIRED_3, RETIRED_4, RETIRED_5 -> throw new IllegalArgumentException("retired node message type");
             case ROUTE_CONFIRM ->
-                new ControlMessage.RouteConfirm(
-                        in.i64(), in.varLong(), in.bool(), ListCodec.read(in, NodeMessageCodec::readBacked));
-            case VERSIONED_ROUTE_CONFIRM ->
                 new ControlMessage.RouteConfirm(
                         in.i64(),
                         in.varLong(),
                         in.bool(),
                         in.bool() ? ListCodec.read(in, NodeMessageCodec::readBacked) : null,
                         in.varLong());
-            case ROUTE_PULL -> new ControlMessage.RoutePull(in.i64());
             case ROUTE_PAGE_REQUEST ->
                 new ControlMessage.RoutePageRequest(in.i64(), in.varInt(), RouteRequest.read(in));
             case ROUTE_PAGE_RESPONSE ->
                 new ControlMessage.RoutePageResponse(ShardAddress.read(in), in.varInt(), in.i64(), RoutePage.read(in));
-            case ROUTE_SET ->
-                new ControlMessage.RouteSet(
-                        ShardAddress.read(in),
-                        in.varInt(),
-                        in.varLong(),
-                        in.varInt(),
-                        in.varInt(),
-                        ListCodec.read(in, ShardRoute::read));
             case ROUTE_DIGEST ->
                 new ControlMessage.RouteDigest(
                         in.i64(),
@@ -334,13 +312,7 @@ public final class NodeMessageCodec {
         ShardMessage.Publishes.SharedTarget share = item.share();
         out.bool(share != null);
         if (share != null) {
-            out.string(share.filter()).varInt(share.passes());
-            ShardMessage.Publishes.SharedOffer loan = share.loan();
-            out.bool(loan != null);
-            if (loan != null) {
-                out.varInt(loan.partition()).varLong(loan.number()).varLong(loan.lowest());
-                out.string(loan.clientId()).varLong(loan.epoch());
-            }
+            out.string(share.filter()).varInt(share.passes()).u8(0); // reserved
         }
     }
 
@@ -355,11 +327,8 @@ public final class NodeMessageCodec {
     private static ShardMessage.Publishes.SharedTarget readShare(ByteReader in) {
         String filter = in.string();
         int passes = in.varInt();
-        ShardMessage.Publishes.SharedOffer loan = in.bool()
-                ? new ShardMessage.Publishes.SharedOffer(
-                        in.varInt(), in.varLong(), in.varLong(), in.string(), in.varLong())
-                : null;
-        return new ShardMessage.Publishes.SharedTarget(filter, passes, loan);
+        in.u8(); // reserved
+        return new ShardMessage.Publishes.SharedTarget(filter, passes);
     }
 
     private static void writeRoute(ByteWriter out, ShardRoute route) {

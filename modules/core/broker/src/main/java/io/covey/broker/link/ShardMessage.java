@@ -43,20 +43,8 @@ public sealed interface ShardMessage extends NodeMessage {
          *
          * @param filter including its {@code $share/name/} prefix
          * @param passes how often the message has been forwarded
-         * @param loan set if the group's bucket has chosen the member, otherwise null
          */
-        public record SharedTarget(String filter, int passes, @Nullable SharedOffer loan) {}
-
-        /**
-         * A message that a group's bucket lends to a connection.
-         *
-         * @param partition the group's partition
-         * @param number the number of the outbox entry
-         * @param lowest the lowest unfinished number when the entry was read
-         * @param clientId the member's client id
-         * @param epoch the epoch of its connection
-         */
-        public record SharedOffer(int partition, long number, long lowest, String clientId, long epoch) {}
+        public record SharedTarget(String filter, int passes) {}
     }
 
     /** Acknowledges all {@link Publishes} up to this sequence number. */

@@ -21,10 +21,10 @@ public record TenantLoad(
         int limited,
         long bufferedBytes,
         boolean fillsNode) {
-    /** The bit in {@link #limited} that announces the last two components, which need format version 13. */
+    /** The bit in {@link #limited} that announces the last two components. */
     private static final int EXTENDED = 1 << 20;
 
-    /** Returns this load with other values for the components that need format version 13. */
+    /** Returns this load with other values for its last two components. */
     public TenantLoad with(long buffered, boolean fills) {
         return new TenantLoad(tenant, subscriptions, messageRate, byteRate, publishingShards, limited, buffered, fills);
     }

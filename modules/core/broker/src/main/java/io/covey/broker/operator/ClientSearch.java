@@ -66,7 +66,7 @@ public final class ClientSearch {
                 : named.keySet().stream().mapToInt(Integer::intValue).toArray();
         int slice = Math.min(MaintenanceCommand.ListSessions.MAX, SLICE_MIN + 4 * max / lanes.count());
         RankedQuery.Sessions byId = new RankedQuery.Sessions(filter, RankedQuery.SessionKey.CLIENT_ID, false);
-        PagedQuery.Reader<Result.SessionSummary> reader = byId.scans() && queries.hasSlices()
+        PagedQuery.Reader<Result.SessionSummary> reader = byId.scans()
                 ? queries.pages(byId, slice)
                 : (partition, from, found) -> lanes.ask(
                         partition,

@@ -1,6 +1,5 @@
 package io.covey.broker.operator;
 
-import io.covey.broker.delivery.HintRouter;
 import io.covey.broker.delivery.MoveDelivery;
 import io.covey.broker.lane.Lanes;
 import io.covey.broker.retained.RetainedReads;
@@ -8,7 +7,6 @@ import io.covey.broker.runtime.ShardLimits;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.tenant.ShardTenants;
 import io.covey.bucket.command.MaintenanceCommand;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.connection.subscribe.SubscriptionChange;
 import io.covey.control.EventLoop;
 import io.covey.protocol.ReasonCode;
@@ -24,7 +22,6 @@ public final class OperatorChanges {
     private final ShardLimits limits;
     private final Lanes lanes;
     private final RetainedReads retainedReads;
-    private final HintRouter hints;
     private final MoveDelivery moves;
     private final ClientSearch clients;
     private final ShardTenants tenants;
@@ -35,7 +32,6 @@ public final class OperatorChanges {
             ShardLimits limits,
             Lanes lanes,
             RetainedReads retainedReads,
-            HintRouter hints,
             MoveDelivery moves,
             ClientSearch clients,
             ShardTenants tenants) {
@@ -44,7 +40,6 @@ public final class OperatorChanges {
         this.limits = limits;
         this.lanes = lanes;
         this.retainedReads = retainedReads;
-        this.hints = hints;
         this.moves = moves;
         this.clients = clients;
         this.tenants = tenants;
@@ -70,18 +65,10 @@ public final class OperatorChanges {
 
     /** Moves at most {@code max} of one session's queued messages to another session. */
     public void moveQueue(String from, String to, int max, Consumer<QueueMove.Outcome> done) {
-        if (hasOutboxMoves()) {
-            move(new MaintenanceCommand.StartMove(from, to, max, false), done);
-        } else {
-            new Format13Move(clients, limits, hints, from, to, max, done).begin();
-        }
+        move(new MaintenanceCommand.StartMove(from, to, max, false), done);
     }
 
-    boolean hasOutboxMoves() {
-        return status.hasFormat(FormatVersion.OUTBOX_MOVES);
-    }
-
-    /** Runs a {@link QueueMove}. Needs {@link #hasOutboxMoves}. */
+    /** Runs a {@link QueueMove}.  */
     void move(MaintenanceCommand.StartMove request, Consumer<QueueMove.Outcome> done) {
         new QueueMove(loop, clients, moves, request, done).begin();
     }

@@ -6,10 +6,8 @@ import io.covey.broker.runtime.ShardStatus;
 import io.covey.bucket.command.GroupQueuesQuery;
 import io.covey.bucket.command.RankedQuery;
 import io.covey.bucket.command.Result;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.Partitions;
 import io.covey.bucket.model.QueueName;
-import io.covey.control.NodeState;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -19,23 +17,16 @@ public final class RankingPort {
     private final List<LocalClients> shards;
     private final BucketQueries queries;
     private final ShardStatus status;
-    private final NodeState state;
 
-    public RankingPort(List<LocalClients> shards, BucketQueries queries, ShardStatus status, NodeState state) {
+    public RankingPort(List<LocalClients> shards, BucketQueries queries, ShardStatus status) {
         this.shards = shards;
         this.queries = queries;
         this.status = status;
-        this.state = state;
     }
 
     /** Returns whether the node is serving clients. If not, no partition responds. */
     public boolean isServing() {
         return status.isServing();
-    }
-
-    /** Returns whether all nodes can decode a query. Otherwise, it must not be sent. */
-    public boolean supports(RankedQuery<?> query) {
-        return !(query instanceof GroupQueuesQuery) || state.members().formatVersion() >= FormatVersion.GROUP_LOANS;
     }
 
     /** Queries all buckets that may have results. Calls {@code done} once, within seconds. */

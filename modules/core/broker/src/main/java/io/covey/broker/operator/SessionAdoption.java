@@ -6,8 +6,6 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionSelection;
-import io.covey.bucket.model.QueueEntry;
-import io.covey.protocol.QoS;
 import io.covey.protocol.Utf8;
 import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.TopicFilters;
@@ -96,55 +94,7 @@ final class SessionAdoption {
 
     /** Moves the messages in flight too. They stay in flight if the client has acknowledged a later one. */
     private void move(Result.SessionDescription old) {
-        if (changes.hasOutboxMoves()) {
-            changes.move(
-                    new MaintenanceCommand.StartMove(from, to, Integer.MAX_VALUE, true), moved -> moved(old, moved));
-        } else {
-            copyInFlight(old);
-        }
-    }
-
-    /** Copies the messages in flight, because a {@link Format13Move} takes only the waiting ones. */
-    private void copyInFlight(Result.SessionDescription old) {
-        int count = old.queue().inFlight();
-        if (count == 0) {
-            moveWaiting(old);
-            return;
-        }
-        send(from, new MaintenanceCommand.ReadQueue(from, false, count), read -> {
-            List<QueueEntry> entries = ((Result.QueueContents) read).first();
-            if (entries.size() < count) {
-                done.accept("it has more than 1 MiB in flight; let the client acknowledge that first");
-                return;
-            }
-            List<Command.EnqueueRetained.Item> items = entries.stream()
-                    .filter(entry -> entry.state() == QueueEntry.State.HANDED)
-                    .filter(entry -> entry.qos() != QoS.AT_MOST_ONCE) // it may have been sent, and is never resent
-                    .map(entry -> new Command.EnqueueRetained.Item(
-                            tenant.message(entry.message()),
-                            entry.qos(),
-                            entry.delivery().retain(),
-                            entry.delivery().subscriptionIds()))
-                    .toList();
-            describe(
-                    to,
-                    before -> send(
-                            to,
-                            new Command.EnqueueRetained(to, before.epoch(), items),
-                            result -> describe(to, after -> {
-                                if (result instanceof Result.Dispatched
-                                        && after.queue().droppedByLimit()
-                                                == before.queue().droppedByLimit()) {
-                                    moveWaiting(old);
-                                } else {
-                                    done.accept("the new session did not take its messages");
-                                }
-                            })));
-        });
-    }
-
-    private void moveWaiting(Result.SessionDescription old) {
-        changes.moveQueue(from, to, Integer.MAX_VALUE, moved -> moved(old, moved));
+        changes.move(new MaintenanceCommand.StartMove(from, to, Integer.MAX_VALUE, true), moved -> moved(old, moved));
     }
 
     private void moved(Result.SessionDescription old, QueueMove.Outcome outcome) {

@@ -10,7 +10,6 @@ import io.covey.broker.tenant.ShardTenants;
 import io.covey.broker.tenant.TenantResource;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.control.EventLoop;
 import io.covey.protocol.topic.Namespace;
@@ -86,14 +85,7 @@ final class SessionPreparation {
     }
 
     void begin() {
-        if (status.hasFormat(FormatVersion.PREPARED_SESSIONS)) {
-            nextSlice();
-        } else {
-            String reason = "prepared sessions need format version " + FormatVersion.PREPARED_SESSIONS
-                    + "; complete the upgrade";
-            Collections.fill(outcomes, new PreparationOutcome(Kind.REJECTED, reason));
-            finish();
-        }
+        nextSlice();
     }
 
     private void nextSlice() {

@@ -34,24 +34,14 @@ public final class SessionSearch {
             MaintenanceCommand.SortOrder order,
             int max,
             QueryCallback<Result.SessionSummary> answer) {
-        PagedQuery<Result.SessionSummary> query = queries.hasSlices()
-                ? queries.ranking(new RankedQuery.Selected(selection, order), max)
-                : listInOnePiece(new MaintenanceCommand.ListSessions(selection, order, max));
+        PagedQuery<Result.SessionSummary> query = queries.ranking(new RankedQuery.Selected(selection, order), max);
         queries.run(query, partitionsOf(selection), BucketQueries.MILLIS_MAX, answer);
-    }
-
-    private PagedQuery<Result.SessionSummary> listInOnePiece(MaintenanceCommand.ListSessions list) {
-        PagedQuery.Reader<Result.SessionSummary> reader = queries.reader(list, result -> {
-            Result.SessionList found = (Result.SessionList) result;
-            return PagedQuery.Slice.only(found.first(), found.selected());
-        });
-        return new CountingQuery<>(reader, all -> list.order().first(list.max(), all));
     }
 
     /** Deletes offline sessions. After {@link #DELETE_MILLIS_MAX} it reports its progress and continues in the background. */
     public void end(SessionSelection selection, QueryCallback<Result.SessionSummary> answer) {
         PagedQuery.Reader<Result.SessionSummary> reader;
-        if (selection.pattern() && queries.hasSlices()) {
+        if (selection.pattern()) {
             // The deletion checks the offline time again, because the client may have reconnected since the search.
             reader = queries.changing(
                     new RankedQuery.Selected(selection, MaintenanceCommand.SortOrder.ABSENT),

@@ -7,7 +7,6 @@ import io.covey.broker.lane.Lanes;
 import io.covey.broker.link.Channels;
 import io.covey.broker.link.ShardMessage;
 import io.covey.broker.runtime.BackPressureSource;
-import io.covey.broker.shared.LegacyGroups;
 import io.covey.broker.shared.SharedAppends;
 import io.covey.broker.shared.SharedFanOut;
 import io.covey.broker.tenant.Remainder;
@@ -31,7 +30,6 @@ public final class FanOut {
     private final Channels channels;
     private final LocalDelivery local;
     private final SharedFanOut shared;
-    private final LegacyGroups legacy;
     private final SpreadAppends spread;
     private final HintRouter hints;
     private final Sinks sinks;
@@ -55,7 +53,6 @@ public final class FanOut {
             Channels channels,
             LocalDelivery local,
             SharedFanOut shared,
-            LegacyGroups legacy,
             SpreadAppends spread,
             HintRouter hints,
             Sinks sinks,
@@ -66,7 +63,6 @@ public final class FanOut {
         this.channels = channels;
         this.local = local;
         this.shared = shared;
-        this.legacy = legacy;
         this.spread = spread;
         this.hints = hints;
         this.sinks = sinks;
@@ -225,14 +221,6 @@ public final class FanOut {
         }
         for (int i = 0; i < to.others().size(); i++) {
             BackPressureSource full = channels.full(to.others().get(i));
-            if (full != null) {
-                return full;
-            }
-        }
-        for (int i = 0; i < to.shared().size(); i++) {
-            BackPressureSource full = to.appends().isThroughBucket(i)
-                    ? null
-                    : legacy.blocked(to.shared().get(i));
             if (full != null) {
                 return full;
             }

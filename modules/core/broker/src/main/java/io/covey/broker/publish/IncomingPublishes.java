@@ -5,7 +5,6 @@ import io.covey.broker.link.Channels;
 import io.covey.broker.link.ShardMessage;
 import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.runtime.ShardStatus;
-import io.covey.broker.shared.LegacyGroups;
 import io.covey.broker.shared.SharedFanOut;
 import io.covey.control.EventLoop;
 import java.util.function.ToIntFunction;
@@ -19,7 +18,6 @@ public final class IncomingPublishes {
     private final Channels channels;
     private final LocalDelivery local;
     private final SharedFanOut shared;
-    private final LegacyGroups legacy;
     private final ToIntFunction<ShardMessage.Publishes.PublishItem> deliver = this::deliver;
     private boolean sliceScheduled;
 
@@ -29,15 +27,13 @@ public final class IncomingPublishes {
             ShardClock clock,
             Channels channels,
             LocalDelivery local,
-            SharedFanOut shared,
-            LegacyGroups legacy) {
+            SharedFanOut shared) {
         this.loop = loop;
         this.status = status;
         this.clock = clock;
         this.channels = channels;
         this.local = local;
         this.shared = shared;
-        this.legacy = legacy;
     }
 
     public void arrived(ShardMessage.Publishes publishes) {
@@ -71,11 +67,7 @@ public final class IncomingPublishes {
             int receivers = local.deliver(item.message(), item.publisher(), item.origin(), clock.lastMillis());
             return receivers >= BroadcastThrottle.DIRECT_RECEIVERS_MIN ? receivers : 0;
         }
-        if (share.loan() == null) {
-            shared.arrived(item, share);
-        } else {
-            legacy.lent(share.filter(), share.loan(), item.message());
-        }
+        shared.arrived(item, share);
         return 0;
     }
 }

@@ -3,9 +3,7 @@ package io.covey.broker.publish;
 import io.covey.broker.lane.Lanes;
 import io.covey.broker.runtime.TopicCache;
 import io.covey.broker.shared.SharedAppends;
-import io.covey.broker.spi.SharedPolicies;
 import io.covey.bucket.batch.RouteDelta;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.control.NodeState;
 import io.covey.routing.MatchScratch;
 import io.covey.routing.RouteSink;
@@ -34,7 +32,6 @@ public final class RouteCache {
     private final ShardAddress self;
     private final NodeState state;
     private final Lanes lanes;
-    private final SharedPolicies policies;
     private final SpreadAppends spread;
     private final MatchScratch scratch = new MatchScratch();
     private final Collector collector = new Collector();
@@ -116,12 +113,11 @@ public final class RouteCache {
         }
     }
 
-    public RouteCache(ShardAddress self, NodeState state, Lanes lanes, SharedPolicies policies, SpreadAppends spread) {
+    public RouteCache(ShardAddress self, NodeState state, Lanes lanes, SpreadAppends spread) {
         this.spread = spread;
         this.self = self;
         this.state = state;
         this.lanes = lanes;
-        this.policies = policies;
     }
 
     /** Returns the destinations of a publish at QoS 0, or above it. */
@@ -155,13 +151,7 @@ public final class RouteCache {
      * sent directly to a member meanwhile could be overtaken [message ordering].
      */
     private int bucketOf(SharedRoute route) {
-        if (spread.isSpread(route.filter())) {
-            return SharedAppends.SPREAD;
-        }
-        return state.members().formatVersion() >= FormatVersion.GROUP_LOANS
-                        || policies.strategy(route.filter()).isOrdered()
-                ? lanes.partitionOfShared(route.filter())
-                : route.partition();
+        return spread.isSpread(route.filter()) ? SharedAppends.SPREAD : lanes.partitionOfShared(route.filter());
     }
 
     /** Returns the sorted partitions with persistent sessions that subscribe to a topic. */

@@ -8,7 +8,6 @@ import io.covey.broker.spi.MessageSource;
 import io.covey.broker.tenant.LocalTenant;
 import io.covey.broker.tenant.ShardTenants;
 import io.covey.bucket.model.DropReport.Cause;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.publish.DelayedTopic;
 import io.covey.protocol.Message;
@@ -99,7 +98,7 @@ public final class TenantAdmission {
                         || connection.name().version() != ProtocolVersion.V5);
         if (tenant.isDeleted()) {
             publication.violation = DELETED;
-        } else if (!resends || publication.isDelayed() || !hasDeferredQueues()) {
+        } else if (!resends || publication.isDelayed() || !tenants.isEnabled()) {
             rejectIfFull(terms, publication);
         } else if (tenant.isDeferredFull()) {
             publication.refused = QuotaReason.TENANT;
@@ -124,7 +123,7 @@ public final class TenantAdmission {
         } else if (source == MessageSource.KAFKA) {
             terms.billed = true;
             rejectIfFull(terms, publication);
-        } else if (hasDeferredQueues()
+        } else if (tenants.isEnabled()
                 && (source == MessageSource.REPUBLISH
                         || (source == MessageSource.DELAYED && publication.message.qos() != QoS.AT_MOST_ONCE))) {
             deferIfFull(terms, publication); // the message only moves, so it needs no further space
@@ -136,17 +135,9 @@ public final class TenantAdmission {
         LocalTenant tenant = tenantOf(publication);
         if (tenant.isDeleted()) {
             discard(publication);
-        } else if (publication.message.isExpired(nowMillis)) {
-            if (!status.hasFormat(FormatVersion.RETAINED_UPDATES)) {
-                publication.skipRetaining(); // an older bucket would store it, or reject it
-            }
-        } else if (tenant.rejectsAccepted()) {
+        } else if (!publication.message.isExpired(nowMillis) && tenant.rejectsAccepted()) {
             publication.refused = QuotaReason.TENANT;
         }
-    }
-
-    private boolean hasDeferredQueues() {
-        return tenants.isEnabled() && status.hasFormat(FormatVersion.FAIR_TENANTS);
     }
 
     private LocalTenant tenantOf(Publication publication) {

@@ -5,7 +5,6 @@ import io.covey.broker.runtime.ShardStatus;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.RankedQuery;
 import io.covey.bucket.command.Result;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.control.EventLoop;
 import java.util.Arrays;
 import java.util.List;
@@ -51,14 +50,9 @@ public final class BucketQueries {
                 (partition, after, found) -> lanes.ask(partition, query, result -> found.accept(slice.apply(result))));
     }
 
-    /** Returns whether all nodes can run scans in slices. Thread-safe. */
-    public boolean hasSlices() {
-        return status.hasFormat(FormatVersion.SLICED_QUERIES);
-    }
-
     /** Returns a query for the first {@code max} items of the cluster, and the number of all matches. Thread-safe. */
     public <T> PagedQuery<T> ranking(RankedQuery<T> query, int max) {
-        if (query.scans() && hasSlices()) {
+        if (query.scans()) {
             SlicedRanking<T> slices = new SlicedRanking<>(lanes, throttle, query, max, false);
             return new CountingQuery<>(unlessFull(slices), slices::select);
         }
@@ -70,7 +64,7 @@ public final class BucketQueries {
         return new CountingQuery<>(reader, all -> query.merge(all, max));
     }
 
-    /** Returns a reader of all matches in the order of the scan, {@code max} at a time. Requires {@link #hasSlices}. */
+    /** Returns a reader of all matches in the order of the scan, {@code max} at a time.  */
     public <T> PagedQuery.Reader<T> pages(RankedQuery<T> query, int max) {
         return new SlicedRanking<>(lanes, throttle, query, max, true);
     }
@@ -83,7 +77,7 @@ public final class BucketQueries {
 
     /**
      * Returns a reader that changes each match with a command of its own, and counts the changes. Only the owner
-     * searches, so backups and recovery do not scan. Requires {@link #hasSlices}.
+     * searches, so backups and recovery do not scan.
      */
     public <T> PagedQuery.Reader<T> changing(RankedQuery<T> query, Change<T> change) {
         PagedQuery.Reader<T> pages = pages(query, CHANGES_MAX);

@@ -5,7 +5,6 @@ import io.covey.broker.publish.RouteCache;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupLayout;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.SessionKind;
@@ -51,9 +50,6 @@ final class FullReaders {
 
     /** Returns for how long a reader of this topic's receipts has been full, or 0. */
     long fullMillis(String topic) {
-        if (!status.hasFormat(FormatVersion.RECEIPT_READERS)) {
-            return 0;
-        }
         String tenant = Namespace.tenantOf(topic);
         Watch watch = byTenant.get(tenant);
         if (watch == null) {

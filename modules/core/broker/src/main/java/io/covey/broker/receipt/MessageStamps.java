@@ -6,8 +6,6 @@ import io.covey.broker.publish.Violation;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.MessageSource;
 import io.covey.bucket.command.DeduplicationId;
-import io.covey.bucket.model.FormatVersion;
-import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SelfTestClient;
 import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.model.event.TrackedMessage;
@@ -80,10 +78,9 @@ final class MessageStamps {
             DeduplicationId origin = original.origin();
             entries.add(entry(Message.ID_PROPERTY, origin == null ? nextId() : idOf(origin)));
         }
-        boolean supported = status.hasFormat(FormatVersion.RECEIPTS);
         Message stamped =
-                message.withTopic(message.topic(), Properties.of(entries)).withTracking(tracks && supported);
-        if (stamped.isTracked() && status.hasFormat(FormatVersion.RECEIPT_PARTIES)) {
+                message.withTopic(message.topic(), Properties.of(entries)).withTracking(tracks);
+        if (stamped.isTracked()) {
             String clientId = withTenant(senderId, original.publisher);
             stamped = stamped.trackedFrom(new Sender(clientId, sender.identity().user()));
         }
@@ -92,9 +89,6 @@ final class MessageStamps {
         if (tracks && source != MessageSource.WILL && source != MessageSource.DELAYED) {
             if (id != null && (id.isEmpty() || id.length() > TrackedMessage.ID_CHARS_MAX)) {
                 publication.reject(INVALID_ID);
-            }
-            if (!supported) {
-                publication.reject(QuotaReason.UPGRADE);
             }
         }
         return publication;

@@ -11,7 +11,6 @@ import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.DropReport;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.bucket.model.event.TrackedMessage;
@@ -80,9 +79,7 @@ public final class TrackedPublishes implements PublishFeatures.Receipts {
     @Override
     public void deduplicate(Publication publication) {
         String id = Message.idOf(publication.message.properties());
-        if (id != null
-                && publication.message.qos() != QoS.AT_MOST_ONCE
-                && status.hasFormat(FormatVersion.REST_CLAIMS)) {
+        if (id != null && publication.message.qos() != QoS.AT_MOST_ONCE) {
             IdempotentPublish.begin(loop, lanes, whenReceived, publication, id);
         } else {
             publication.joinRequest(publication.publisher);
@@ -165,7 +162,6 @@ public final class TrackedPublishes implements PublishFeatures.Receipts {
             if (reportedRejection
                     || origin == null
                     || publication.isDeferrable()
-                    || !status.hasFormat(FormatVersion.COMPLETE_OUTCOMES)
                     || !publication.owner.dropsRejected(publication, rejection)) {
                 return false;
             }

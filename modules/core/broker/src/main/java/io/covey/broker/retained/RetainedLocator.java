@@ -5,7 +5,6 @@ import io.covey.broker.lane.Lane;
 import io.covey.broker.lane.Lanes;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.bucket.command.MaintenanceCommand;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.retained.TopicShapes;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeState;
@@ -106,7 +105,7 @@ public final class RetainedLocator {
 
     /** Requests a bucket's shapes until they arrive. Waiting for the routes also recovers a change that was lost. */
     private void index(int partition) {
-        if (indexing.get(partition) || !status.hasFormat(FormatVersion.RETAINED_SHAPES) || status.isStopping()) {
+        if (indexing.get(partition) || status.isStopping()) {
             return;
         }
         indexing.set(partition);

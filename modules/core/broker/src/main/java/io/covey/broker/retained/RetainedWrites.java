@@ -12,7 +12,6 @@ import io.covey.bucket.command.Command.StoreRetained.OnRejection;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.DropReport;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.protocol.Message;
 import java.util.ArrayDeque;
@@ -118,8 +117,8 @@ public final class RetainedWrites {
         Partition partition = partitions[topicPartition];
         LocalTenant tenant = tenants.of(message.topic());
         boolean atQuota = tenant != null && tenant.isRetainedFull();
-        OnRejection supported = status.hasFormat(FormatVersion.RETAINED_UPDATES) ? onRejection : OnRejection.KEEP_OLD;
-        Command store = new Command.StoreRetained(message.withTracking(false), origin, atQuota, supported);
+
+        Command store = new Command.StoreRetained(message.withTracking(false), origin, atQuota, onRejection);
         partition.lane.submit(store, true, result -> {
             Result.RetainedStored stored = (Result.RetainedStored) result;
             if (tenant != null && stored.refused() == QuotaReason.TENANT) {

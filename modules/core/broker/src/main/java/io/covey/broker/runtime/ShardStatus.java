@@ -1,6 +1,5 @@
 package io.covey.broker.runtime;
 
-import io.covey.bucket.model.FormatVersion;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.control.ControlPlane;
 import io.covey.control.EventLoop;
@@ -74,16 +73,9 @@ public final class ShardStatus {
         return state.members().formatVersion() >= version;
     }
 
-    /** Returns as much of an identity as every node of the cluster can read. */
-    public String encode(Identity identity) {
-        return hasFormat(FormatVersion.STORED_IDENTITIES) ? identity.encode() : identity.user();
-    }
-
     /** Encodes the sender of a will or a delayed message, whose sender properties name only a verified user. */
     public String encodeSender(Identity identity, SessionSettings settings) {
-        return !settings.extensions().senderFilters().isEmpty() && hasFormat(FormatVersion.RECEIPTS)
-                ? identity.encodeWithMethod()
-                : encode(identity);
+        return !settings.extensions().senderFilters().isEmpty() ? identity.encodeWithMethod() : identity.encode();
     }
 
     public boolean isStopping() {

@@ -166,7 +166,7 @@ public final class SessionOpener {
 
     /** Returns the identity in the form that buckets store. */
     String storedIdentity() {
-        return status.encode(identity);
+        return identity.encode();
     }
 
     /** Returns why the CONNECT was refused. Distinguishes the causes that share the reason code Not Authorized. */
@@ -328,11 +328,6 @@ public final class SessionOpener {
     }
 
     private void openWithinQuota(OpenRequest request, LocalTenant tenant) {
-        if (!status.hasFormat(FormatVersion.TENANTS)) {
-            refusal = "tenants need format version " + FormatVersion.TENANTS + "; complete the upgrade";
-            loop.atEndOfTurn(() -> refuse(ReasonCode.SERVER_UNAVAILABLE));
-            return;
-        }
         output.useLocalTopics();
         TenantResource exceeded = tenant.exceededByConnection(request.persistent());
         if (exceeded == null) {
@@ -391,7 +386,7 @@ public final class SessionOpener {
     }
 
     private @Nullable Will withSender(@Nullable Will will) {
-        return will == null || !status.hasFormat(FormatVersion.WILL_SENDERS)
+        return will == null
                 ? will
                 : will.withSender(new Will.Sender(
                         status.encodeSender(identity, limits.sessionSettings()),

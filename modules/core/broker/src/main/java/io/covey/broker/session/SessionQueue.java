@@ -118,9 +118,6 @@ final class SessionQueue implements QueueConsumer {
 
     /** Delivers the queued messages in a command's result. */
     void handed(Result result) {
-        if (result instanceof Result.Dispatched handed) {
-            memberships.progressed(handed.shares()); // an ordered group waits for a closed connection's too
-        }
         if (!client.isOpen()) {
             return;
         }

@@ -2,9 +2,7 @@ package io.covey.broker.shared;
 
 import io.covey.broker.shared.LentMessage.State;
 import io.covey.bucket.command.GroupDeadLetter.Cause;
-import io.covey.bucket.command.LoanReport.Failure;
 import io.covey.bucket.command.LoanTag;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration.Retries;
 import io.covey.connection.delivery.LentDeliveries;
 import io.covey.protocol.QoS;
@@ -150,10 +148,7 @@ final class ConnectionLoans {
                 }
             } else if (each.order > completedOrder) {
                 queued |= timeout > 0 || ticks - fromTick <= stallTicks;
-            } else if (each.state != State.SKIPPED
-                    && each.isPassed()
-                    && ticks - each.sinceTick > stallTicks
-                    && shard.hasFormat(FormatVersion.OVERDUE_LOANS)) {
+            } else if (each.state != State.SKIPPED && each.isPassed() && ticks - each.sinceTick > stallTicks) {
                 each.feed.consumer.skipped(each);
             }
         }
@@ -211,12 +206,7 @@ final class ConnectionLoans {
 
     private void fail(LentMessage message, Cause cause, int candidates) {
         message.feed.consumer.release(message);
-        message.feed.fail(
-                message,
-                shard.hasFormat(FormatVersion.ATTRIBUTED_FAILURES)
-                        ? Suspicion.judge(message, cause, candidates)
-                        : new Failure(
-                                message.sequence, cause == Cause.STOPPED ? Cause.DISCONNECT : cause, candidates > 1));
+        message.feed.fail(message, Suspicion.judge(message, cause, candidates));
     }
 
     /** Adds the failures to the last reports of a closed connection. Those return all other messages unchanged. */

@@ -29,15 +29,12 @@ public final class GroupCommands {
     private final Lanes lanes;
     private final SharedPolicies policies;
     private final ShardLimits limits;
-    final LegacyGroups legacy;
 
-    public GroupCommands(
-            ShardAddress self, Lanes lanes, SharedPolicies policies, ShardLimits limits, LegacyGroups legacy) {
+    public GroupCommands(ShardAddress self, Lanes lanes, SharedPolicies policies, ShardLimits limits) {
         this.self = self;
         this.lanes = lanes;
         this.policies = policies;
         this.limits = limits;
-        this.legacy = legacy;
     }
 
     /** Adds a member to a group, or marks it as online. */

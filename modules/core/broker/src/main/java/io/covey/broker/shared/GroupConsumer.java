@@ -4,7 +4,6 @@ import io.covey.bucket.command.GroupDeadLetter;
 import io.covey.bucket.command.LoanReport;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.DeliveryWait;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.GroupLayout;
 import io.covey.bucket.model.QueueName;
@@ -119,7 +118,7 @@ final class GroupConsumer {
         return has(LoanReport.CLOSED);
     }
 
-    /** Returns whether the group lends its messages, and so needs no progress reports of the session. */
+    /** Returns whether the group lends its messages to this member. */
     boolean isAttached() {
         return inheritedBelow != UNKNOWN;
     }
@@ -149,20 +148,18 @@ final class GroupConsumer {
 
     // Attaching.
 
-    /** Attaches to the group's queues. The tick retries while the cluster or the group is at format version 8. */
+    /** Attaches to the group's queues. The tick retries if a queue has rejected that. */
     void attach() {
         for (int part = 0; part < feeds.length && isSubscribed(); part++) {
             if (feeds[part] != null) {
                 continue;
             }
             wake();
-            if (shard.isEnabled()) {
-                LoanFeed feed = shard.open(this, QueueName.ofGroup(subscription.filter(), part));
-                feeds[part] = feed;
-                // Before the first tick, the messages that the session returns may follow this command in the lane.
-                LentDeliveries client = connection.lent();
-                feed.attach(connection, hasTicked && client != null && client.isIdle());
-            }
+            LoanFeed feed = shard.open(this, QueueName.ofGroup(subscription.filter(), part));
+            feeds[part] = feed;
+            // Before the first tick, the messages that the session returns may follow this command in the lane.
+            LentDeliveries client = connection.lent();
+            feed.attach(connection, hasTicked && client != null && client.isIdle());
         }
     }
 
@@ -520,10 +517,7 @@ final class GroupConsumer {
         handledBefore = handled;
         handled = 0;
         paused = false;
-        if (feeds[QueueName.HOME] == null
-                && ++failedAttaches % REJOIN_TICKS == 0
-                && isSubscribed()
-                && shard.isEnabled()) {
+        if (feeds[QueueName.HOME] == null && ++failedAttaches % REJOIN_TICKS == 0 && isSubscribed()) {
             owner.rejoin(subscription);
         }
         attach();
@@ -555,7 +549,6 @@ final class GroupConsumer {
         if (oldest != null && loans.ticks - oldest.sinceTick >= BUSY_TICKS) {
             set(LoanReport.BUSY, true);
         }
-        boolean reportsOverdue = shard.hasFormat(FormatVersion.OVERDUE_LOANS);
         if (oldest != null && (loans.blocks(this) || loans.isAwaited(oldest))) {
             connection.queue().waitsFor(DeliveryWait.of(DeliveryWait.Cause.ISOLATION));
         }
@@ -565,7 +558,7 @@ final class GroupConsumer {
             forEachFeed(this::recall);
         } else if (has(LoanReport.OVERDUE) && oldest != null && has(LoanReport.BUSY)) {
             forEachFeed(this::recall);
-        } else if (reportsOverdue && has(LoanReport.OVERDUE) && stalls.isTrialDue(loans.ticks) && mayTry(client)) {
+        } else if (has(LoanReport.OVERDUE) && stalls.isTrialDue(loans.ticks) && mayTry(client)) {
             stalls.beginTrial(loans.ticks);
             loans.stream().filter(each -> each.feed.consumer == this).forEach(each -> each.feed.overdue(each));
             set(LoanReport.OVERDUE | LoanReport.BUSY, false);

@@ -7,7 +7,6 @@ import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.SharedPolicies;
 import io.covey.bucket.command.LoanGrant;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueName;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeLink;
@@ -67,11 +66,6 @@ public final class GroupConsumers {
         this.lanes = lanes;
         this.hints = hints;
         this.policies = policies;
-    }
-
-    /** Returns whether the cluster's format version has loans. */
-    boolean isEnabled() {
-        return hasFormat(FormatVersion.GROUP_LOANS);
     }
 
     boolean hasFormat(int version) {

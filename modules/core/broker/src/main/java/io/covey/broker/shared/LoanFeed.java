@@ -5,8 +5,6 @@ import io.covey.bucket.command.GroupCommand;
 import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.LoanReport;
 import io.covey.bucket.command.Result;
-import io.covey.bucket.model.FormatVersion;
-import io.covey.bucket.model.GroupLayout;
 import io.covey.bucket.model.QueueName;
 import io.covey.connection.delivery.LentDeliveries;
 import io.covey.control.EventLoop;
@@ -95,8 +93,7 @@ final class LoanFeed {
                 connection.session().incarnation(),
                 connection.session().epoch(),
                 idle);
-        int spreadAfter =
-                GroupLayout.spreadAfter(shard.policies.spreadAfter(), shard.hasFormat(FormatVersion.SPREAD_BY_SIZE));
+        int spreadAfter = shard.policies.spreadAfter();
         reportedWindow = consumer.window(this);
         reports.lane.submit(new GroupCommand.Attach(queue(), attachment, reportedWindow, spreadAfter), true, result -> {
             if (result instanceof Result.Done) {

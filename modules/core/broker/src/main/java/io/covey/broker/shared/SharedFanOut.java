@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Sends QoS 0 messages directly to members of Shared Subscriptions [MQTT 5.0, 4.8.2]. The publisher's shard picks a
  * shard round-robin, weighted by its number of members, and that shard picks a member. A message that finds no suitable
  * member is forwarded to another shard. An ordered group picks the shard and the member by the message's key instead.
- * {@link LegacyGroups} route their other messages in the same way. Confined to the shard's event loop.
+ * Confined to the shard's event loop.
  */
 public final class SharedFanOut {
     /**
@@ -37,9 +37,6 @@ public final class SharedFanOut {
      * travel.
      */
     static final int PASSES_MAX = 8;
-
-    /** How many shards a message visits in search of a member that is not slow. */
-    private static final int FAST_SEARCH_SHARDS_MAX = 4;
 
     /** How many shards a message visits in search of a member that accepts its size. */
     private static final int SIZE_SEARCH_SHARDS_MAX = 64;
@@ -53,7 +50,6 @@ public final class SharedFanOut {
     private final ShardAddress self;
     private final EventLoop loop;
     private final DropReporter drops;
-    private final LegacyGroups legacy;
     private final Channels channels;
     private final LocalSubscriptions<Receiver> subscriptions;
     private final SharedPolicies policies;
@@ -66,7 +62,6 @@ public final class SharedFanOut {
     /** What a message requires of a member. */
     private enum Requirement {
         IDLE_AND_LARGE_ENOUGH,
-        FAST_AND_LARGE_ENOUGH,
         LARGE_ENOUGH,
         NONE
     }
@@ -74,7 +69,7 @@ public final class SharedFanOut {
     /** Provides the current routes. */
     public interface Routes {
         /** Returns the Shared Subscriptions that match a topic. */
-        List<SharedRoute> shared(String topic, boolean qosAbove0);
+        List<SharedRoute> shared(String topic);
     }
 
     private static final class RoundRobinCursor {
@@ -82,32 +77,9 @@ public final class SharedFanOut {
     }
 
     /** A message in flight to a member of one group. */
-    public final class Forwarded {
-        private final String filter;
-        private final String publisher;
-        private final Message message;
-        private final int passes;
-
-        private Forwarded(String filter, String publisher, Message message, int passes) {
-            this.filter = filter;
-            this.publisher = publisher;
-            this.message = message;
-            this.passes = passes;
-        }
-
-        private Forwarded after(int morePasses) {
+    private record Forwarded(String filter, String publisher, Message message, int passes) {
+        Forwarded after(int morePasses) {
             return new Forwarded(filter, publisher, message, morePasses);
-        }
-
-        /** Passes the message to another member. */
-        public void forward() {
-            SharedFanOut.this.forward(this);
-        }
-
-        /** Returns whether the message has not yet searched all shards for a member that is not slow. */
-        public boolean mayFindFaster() {
-            SharedRoute route = route(this, true);
-            return route != null && route.memberCount() > 1 && passes < fastSearchPasses(route);
         }
     }
 
@@ -115,7 +87,6 @@ public final class SharedFanOut {
             ShardAddress self,
             EventLoop loop,
             DropReporter drops,
-            LegacyGroups legacy,
             Channels channels,
             LocalSubscriptions<Receiver> subscriptions,
             SharedPolicies policies,
@@ -124,7 +95,6 @@ public final class SharedFanOut {
         this.self = self;
         this.loop = loop;
         this.drops = drops;
-        this.legacy = legacy;
         this.channels = channels;
         this.subscriptions = subscriptions;
         this.routes = routes;
@@ -135,7 +105,7 @@ public final class SharedFanOut {
         int slot = slot(route.filter(), publisher, message);
         return slot >= 0
                 ? shardOfSlot(route, slot)
-                : chosen(route, origin == null ? turn(route.filter()) : (int) origin.number(), message, null);
+                : chosen(route, origin == null ? turn(route.filter()) : (int) origin.number(), null);
     }
 
     /** Returns whether this node's configuration declares the group. */
@@ -173,14 +143,11 @@ public final class SharedFanOut {
                         passed.publisher,
                         passed.message,
                         origin,
-                        new ShardMessage.Publishes.SharedTarget(passed.filter, passed.passes, null)));
+                        new ShardMessage.Publishes.SharedTarget(passed.filter, passed.passes)));
     }
 
-    /** Returns the key slot of a QoS 0 message in an ordered group, and otherwise -1. */
+    /** Returns the key slot of a message in an ordered group, and otherwise -1. */
     private int slot(String filter, String publisher, Message message) {
-        if (message.qos() != QoS.AT_MOST_ONCE) {
-            return -1; // an ordered group gets these through its bucket
-        }
         GroupDeclaration declaration = declared.get(filter);
         SharedStrategy strategy = declaration == null
                 ? policies.strategy(filter)
@@ -216,22 +183,14 @@ public final class SharedFanOut {
         return turn.next++;
     }
 
-    /** Returns the shard of the next member in round-robin order, skipping full channels and the excluded shard. */
-    private ShardAddress chosen(SharedRoute route, int turn, Message message, @Nullable ShardAddress leftOut) {
+    /** Returns the shard of the next member in round-robin order, skipping the excluded shard. */
+    private static ShardAddress chosen(SharedRoute route, int turn, @Nullable ShardAddress leftOut) {
         List<ShardAddress> shards = route.shards();
         int first = 0;
         int member = Math.floorMod(turn, route.memberCount());
         while (member >= route.members()[first]) {
             member -= route.members()[first];
             first++;
-        }
-        for (int i = 0; i < shards.size(); i++) {
-            ShardAddress shard = shards.get((first + i) % shards.size());
-            boolean own = shard.equals(self);
-            boolean full = message.qos() != QoS.AT_MOST_ONCE && !own && channels.full(shard) != null;
-            if (!full && !shard.equals(leftOut)) {
-                return shard;
-            }
         }
         ShardAddress preferred = shards.get(first);
         return preferred.equals(leftOut) ? shards.get((first + 1) % shards.size()) : preferred;
@@ -250,7 +209,7 @@ public final class SharedFanOut {
         }
         Forwarded passed = new Forwarded(filter, publisher, message, passes);
         int slot = slot(filter, publisher, message);
-        if (!(slot >= 0 && deliveredByKey(passed, slot)) && !delivered(passed, Requirement.FAST_AND_LARGE_ENOUGH)) {
+        if (!(slot >= 0 && deliveredByKey(passed, slot)) && !delivered(passed, Requirement.LARGE_ENOUGH)) {
             forward(passed);
         }
     }
@@ -269,20 +228,17 @@ public final class SharedFanOut {
     }
 
     private boolean delivered(Forwarded passed, Requirement required) {
-        Message message = passed.message;
-        boolean above0 = message.qos() != QoS.AT_MOST_ONCE;
-        LocalSubscriptions.SharedMember<Receiver> member = subscriptions.nextShared(
-                passed.filter, above0, each -> meets(each, Requirement.IDLE_AND_LARGE_ENOUGH, passed));
+        LocalSubscriptions.SharedMember<Receiver> member =
+                subscriptions.nextShared(passed.filter, each -> meets(each, Requirement.IDLE_AND_LARGE_ENOUGH, passed));
         if (member != null && delivered(passed, member)) {
             return true;
         }
         for (int i = 0; i < ATTEMPTS_MAX; i++) {
-            member = subscriptions.nextShared(passed.filter, above0, each -> meets(each, required, passed));
+            member = subscriptions.nextShared(passed.filter, each -> meets(each, required, passed));
             if (member == null) {
                 return false;
             }
             if (delivered(passed, member)) {
-                legacy.watch(member.session());
                 return true;
             }
         }
@@ -296,7 +252,6 @@ public final class SharedFanOut {
                 && client.permissions().mayConsume(passed.filter)
                 && switch (required) {
                     case IDLE_AND_LARGE_ENOUGH -> client.canSendNow() && client.acceptsShared(message);
-                    case FAST_AND_LARGE_ENOUGH -> client.acceptsShared(message) && !legacy.isSlow(client);
                     case LARGE_ENOUGH -> client.acceptsShared(message);
                     case NONE -> true;
                 };
@@ -307,13 +262,9 @@ public final class SharedFanOut {
         if (client == null) {
             return false;
         }
-        Delivery delivery = delivery(passed.message, member);
-        if (delivery.qos() != QoS.AT_MOST_ONCE) {
-            return legacy.deliver(passed, client, delivery);
-        }
         boolean writable = client.isWritable(); // this message may fill the socket
         if (writable) {
-            client.deliver(delivery, loop.clusterMillis()); // [MQTT-4.3.1-1]
+            client.deliver(delivery(passed.message, member), loop.clusterMillis()); // [MQTT-4.3.1-1]
         }
         return writable;
     }
@@ -328,38 +279,23 @@ public final class SharedFanOut {
     }
 
     private static Delivery delivery(Message message, LocalSubscriptions.SharedMember<Receiver> member) {
-        QoS qos = message.qos().min(member.subscription().qos()); // [MQTT-4.8.2-3]
         boolean retain = message.retain() && member.subscription().retainAsPublished();
-        return new Delivery(message, qos, retain, member.subscriptionIds());
-    }
-
-    private static int fastSearchPasses(SharedRoute route) {
-        return Math.min(FAST_SEARCH_SHARDS_MAX, route.shards().size()) + 1;
+        return new Delivery(message, QoS.AT_MOST_ONCE, retain, member.subscriptionIds());
     }
 
     /**
-     * Passes a message to another member, if there is one. The first passes look for a member that is not slow, the
-     * next for one that accepts the size, and the last for any with capacity.
+     * Passes a message to another member, if there is one. The first passes look for a member that accepts the size,
+     * and the last for any with capacity.
      */
     private void forward(Forwarded passed) {
-        boolean above0 = passed.message.qos() != QoS.AT_MOST_ONCE;
-        SharedRoute route = route(passed, above0);
+        SharedRoute route = route(passed);
         if (route == null) {
             reportLoss(passed, DropReport.Cause.GROUP_ENDED);
             return;
         }
-        if (above0 && route.partition() != SharedRoute.NO_PARTITION) {
-            legacy.returnToBucket(route, passed.message);
-            return;
-        }
-        int fastEnd = fastSearchPasses(route);
-        int sizeEnd = fastEnd + Math.min(SIZE_SEARCH_SHARDS_MAX, route.shards().size());
+        int sizeEnd = 1 + Math.min(SIZE_SEARCH_SHARDS_MAX, route.shards().size());
         int passes = passed.passes + 1;
-        if (passes < fastEnd && placed(passed.after(passes), Requirement.FAST_AND_LARGE_ENOUGH, route)) {
-            return;
-        }
-        passes = Math.max(passes, fastEnd);
-        if (passes < sizeEnd && placed(passed.after(passes), Requirement.LARGE_ENOUGH, route)) {
+        if (passes < sizeEnd && placed(passed.after(passes), route)) {
             return;
         }
         passes = Math.max(passes, sizeEnd);
@@ -367,8 +303,8 @@ public final class SharedFanOut {
     }
 
     /** Delivers a message on this shard, or else sends it to the group's next shard. Returns false if neither works. */
-    private boolean placed(Forwarded passed, Requirement required, SharedRoute route) {
-        if (delivered(passed, required)) {
+    private boolean placed(Forwarded passed, SharedRoute route) {
+        if (delivered(passed, Requirement.LARGE_ENOUGH)) {
             return true;
         }
         List<ShardAddress> shards = route.shards();
@@ -381,22 +317,21 @@ public final class SharedFanOut {
     }
 
     private void forwardToAny(Forwarded next, SharedRoute route, boolean mayPass) {
-        boolean above0 = next.message.qos() != QoS.AT_MOST_ONCE;
         if (mayPass) {
             if (delivered(next, Requirement.NONE)) {
                 return;
             }
             boolean others = route.shards().size() > (route.shards().contains(self) ? 1 : 0);
             if (others) {
-                send(chosen(route, turn(next.filter), next.message, self), next, null);
+                send(chosen(route, turn(next.filter), self), next, null);
                 return;
             }
-            if (subscriptions.nextShared(next.filter, above0, connection -> true) == null) {
+            if (subscriptions.nextShared(next.filter, connection -> true) == null) {
                 reportLoss(next, DropReport.Cause.GROUP_ENDED);
                 return; // the last member has left, but the routes are not updated yet
             }
         }
-        if (above0 || !awaitsReader(next)) {
+        if (!awaitsReader(next)) {
             reportLoss(next, DropReport.Cause.GROUP_FULL);
         }
     }
@@ -410,12 +345,12 @@ public final class SharedFanOut {
      */
     private boolean awaitsReader(Forwarded passed) {
         LocalSubscriptions.SharedMember<Receiver> member =
-                subscriptions.nextShared(passed.filter, false, each -> meets(each, Requirement.NONE, passed));
+                subscriptions.nextShared(passed.filter, each -> meets(each, Requirement.NONE, passed));
         return member != null && buffered(passed, member);
     }
 
-    private @Nullable SharedRoute route(Forwarded passed, boolean above0) {
-        for (SharedRoute route : routes.shared(passed.message.topic(), above0)) {
+    private @Nullable SharedRoute route(Forwarded passed) {
+        for (SharedRoute route : routes.shared(passed.message.topic())) {
             if (route.filter().equals(passed.filter)) {
                 return route;
             }

@@ -320,20 +320,8 @@ public final class SharedMemberships {
         }
     }
 
-    /** Reports to groups of format version 8 how many of their messages the session has completed. */
-    public void progressed(List<Result.ShareProgress> shares) {
-        for (int i = 0; i < shares.size(); i++) {
-            Result.ShareProgress share = shares.get(i);
-            GroupConsumer consumer = subscribed.get(share.filter());
-            if (consumer == null || !consumer.isAttached()) {
-                groups.legacy.reportProgress(connection.session(), share);
-            }
-        }
-    }
-
     /** Handles the closed connection. A persistent session remains an offline member; a transient one leaves. */
     public void end(ReasonCode reason) {
-        groups.legacy.flush();
         if (loans != null) {
             loans.close(reason);
         }

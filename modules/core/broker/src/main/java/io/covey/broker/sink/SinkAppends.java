@@ -11,7 +11,6 @@ import io.covey.broker.spi.Tracer;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.publish.SinkQueues;
 import io.covey.control.NodeState;
@@ -110,9 +109,7 @@ public final class SinkAppends implements FanOut.Sinks {
 
     /** Returns whether a full sink takes a receipt, because the messages that cause them get the back-pressure. */
     private boolean takesReceipt(SinkRouter rules, Publication receipt, QuotaReason full) {
-        return full == QuotaReason.TENANT
-                || (state.members().formatVersion() >= FormatVersion.RECEIPT_READERS
-                        && rules.fullSink(receipt.message.topic()) != null);
+        return full == QuotaReason.TENANT || rules.fullSink(receipt.message.topic()) != null;
     }
 
     /** Returns the name of a full sink that selects from this topic, or null. */

@@ -108,11 +108,6 @@ public final class SinkPort {
         return status.mayServe();
     }
 
-    /** Returns whether the cluster has reached this {@code FormatVersion}. */
-    public boolean hasFormat(int version) {
-        return status.hasFormat(version);
-    }
-
     /** Lists the sink queues of one partition. */
     public void listQueues(int partition, Consumer<List<Result.SinkQueueList.Queue>> listed) {
         lanes.poll(

@@ -5,7 +5,6 @@ import io.covey.broker.registry.SessionHandle;
 import io.covey.broker.retained.RetainedMessages;
 import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.runtime.ShardStatus;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.Message;
 import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.SparkplugMetrics;
@@ -44,13 +43,7 @@ final class SparkplugBirths implements ShardMemory.Cache {
     private long bytes;
 
     /** A birth for one connection. It never expires if that connection has published it. */
-    private record Cached(
-            String clientId,
-            long epoch,
-            SparkplugMetrics metrics,
-            boolean withMembers,
-            long expiresAtMillis,
-            long bytes) {}
+    private record Cached(String clientId, long epoch, SparkplugMetrics metrics, long expiresAtMillis, long bytes) {}
 
     SparkplugBirths(
             ShardClock clock,
@@ -67,8 +60,7 @@ final class SparkplugBirths implements ShardMemory.Cache {
 
     /** Returns whether a rule or a validation may need the birth of a message on this topic. */
     boolean isNeeded(String topic, boolean validated) {
-        return status.hasFormat(FormatVersion.SPARKPLUG_ALIASES)
-                && SparkplugTopics.hasProtobufPayload(topic)
+        return SparkplugTopics.hasProtobufPayload(topic)
                 && (validated || selectedBySink.test(topic))
                 && !SparkplugTopics.isBirth(Namespace.local(topic))
                 && SparkplugTopics.certificateOf(topic) != null;
@@ -76,9 +68,7 @@ final class SparkplugBirths implements ShardMemory.Cache {
 
     /** Caches a birth that is being dispatched. */
     void record(SessionHandle connection, Message message) {
-        if (status.hasFormat(FormatVersion.SPARKPLUG_ALIASES)) {
-            put(certificateOf(message), connection, declaredBy(message), Message.NEVER);
-        }
+        put(certificateOf(message), connection, SparkplugMetrics.ofBirth(message.payload()), Message.NEVER);
     }
 
     /** Returns the declarations for a connection's message, or null if they are not cached. */
@@ -88,7 +78,6 @@ final class SparkplugBirths implements ShardMemory.Cache {
         return entry != null
                         && entry.epoch == connection.epoch()
                         && entry.clientId.equals(connection.clientId())
-                        && entry.withMembers == storesMembers()
                         && clock.lastMillis() < entry.expiresAtMillis
                 ? entry.metrics
                 : null;
@@ -98,21 +87,13 @@ final class SparkplugBirths implements ShardMemory.Cache {
     void read(SessionHandle connection, Message message, Consumer<SparkplugMetrics> done) {
         String topic = certificateOf(message);
         retained.readOne(topic, birth -> {
-            SparkplugMetrics metrics = birth == null ? SparkplugMetrics.NONE : declaredBy(birth);
+            SparkplugMetrics metrics =
+                    birth == null ? SparkplugMetrics.NONE : SparkplugMetrics.ofBirth(birth.payload());
             if (!SparkplugTopics.isCommand(Namespace.local(message.topic()))) {
                 put(topic, connection, metrics, clock.nowMillis() + (birth == null ? ABSENT_MILLIS : FOUND_MILLIS));
             }
             done.accept(metrics);
         });
-    }
-
-    private SparkplugMetrics declaredBy(Message birth) {
-        SparkplugMetrics metrics = SparkplugMetrics.ofBirth(birth.payload());
-        return storesMembers() ? metrics : metrics.withoutMembers();
-    }
-
-    private boolean storesMembers() {
-        return status.hasFormat(FormatVersion.SPARKPLUG_MEMBERS);
     }
 
     private static String certificateOf(Message message) {
@@ -121,9 +102,8 @@ final class SparkplugBirths implements ShardMemory.Cache {
 
     private void put(String topic, SessionHandle connection, SparkplugMetrics metrics, long expiresAtMillis) {
         long size = ENTRY_BYTES + 2L * (topic.length() + connection.clientId().length()) + metrics.bytes();
-        Cached replaced = cache.put(
-                topic,
-                new Cached(connection.clientId(), connection.epoch(), metrics, storesMembers(), expiresAtMillis, size));
+        Cached replaced =
+                cache.put(topic, new Cached(connection.clientId(), connection.epoch(), metrics, expiresAtMillis, size));
         count(size - (replaced == null ? 0 : replaced.bytes));
         evict(bytes - BYTES_MAX);
     }

@@ -4,7 +4,6 @@ import io.covey.broker.lane.Lanes;
 import io.covey.broker.link.ShardMessage;
 import io.covey.broker.link.TenantLoad;
 import io.covey.broker.runtime.ShardStatus;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.tenant.SharedBacklog;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeLink;
@@ -105,7 +104,7 @@ public final class TenantMonitor {
         if (status.isOver()) {
             return;
         }
-        boolean measures = status.takesClients() && status.hasFormat(FormatVersion.TENANTS);
+        boolean measures = status.takesClients();
         loop.schedule(measures || report != null ? PERIOD_MICROS : FIRST_MICROS, this::tick);
         if (!measures) {
             return;
@@ -131,9 +130,6 @@ public final class TenantMonitor {
             reports.getOrDefault(each, own).loads().forEach(load -> sums.merge(load.tenant(), load, TenantLoad::plus));
         }
         fillingNode.forEach(name -> sums.merge(name, TenantLoad.none(name).with(0, true), TenantLoad::plus));
-        if (!status.hasFormat(FormatVersion.FAIR_TENANTS)) {
-            sums.replaceAll((name, load) -> load.with(0, false));
-        }
         ShardMessage.TenantLoads loads = new ShardMessage.TenantLoads(state.node(), List.copyOf(sums.values()));
         received(loads);
         for (long node : state.members().nodes()) {
@@ -167,7 +163,7 @@ public final class TenantMonitor {
         QueueSpace ofNode = space.get();
         SharedUse.of(shared, ofNode.deferredBytesMax()).forEach((name, use) -> add(name, use, all));
 
-        fillingNode = status.hasFormat(FormatVersion.FAIR_TENANTS) ? ofNode.aboveFairShare(all) : Set.of();
+        fillingNode = ofNode.aboveFairShare(all);
         fillingNode.forEach(name -> add(TenantLoad.none(name).with(0, true), all));
         evicting = all.values().stream()
                 .filter(this::mustEvict)

@@ -7,15 +7,12 @@ import io.covey.broker.TestCluster;
 import io.covey.broker.link.ShardMessage;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.Partitions;
 import io.covey.protocol.QoS;
 import io.covey.routing.ShardAddress;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class ReconcilerTest {
     private static final int ROUND_MILLIS = 7_000;
@@ -59,17 +56,16 @@ class ReconcilerTest {
         assertThat(records()).hasSize(1);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {FormatVersion.OWNER_READS - 1, FormatVersion.OWNER_READS})
-    void pollsAreNotReplicatedOnceAllNodesKnowReads(int format) {
-        connect(cluster.atFormat(format).start(1, 1), 10);
+    @Test
+    void pollsAreNotReplicated() {
+        connect(cluster.start(1, 1), 10);
         cluster.time.pass(3 * ROUND_MILLIS);
 
         assertThat(cluster.buckets.submissions)
                 .filteredOn(each -> each.batch().commands().stream()
                         .allMatch(MaintenanceCommand.ListPendingSessions.class::isInstance))
                 .isNotEmpty()
-                .allMatch(each -> each.batch().isRead() == (format >= FormatVersion.OWNER_READS));
+                .allMatch(each -> each.batch().isRead());
     }
 
     @Test
@@ -82,10 +78,9 @@ class ReconcilerTest {
         assertThat(clients).allMatch(client -> client.payloads().size() == 1);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {FormatVersion.PENDING_SESSIONS - 1, FormatVersion.PENDING_SESSIONS})
-    void anIdleConnectionThatHasLostItsSessionIsClosed(int format) {
-        TestCluster.TestNode node = cluster.atFormat(format).start(1, 1);
+    @Test
+    void anIdleConnectionThatHasLostItsSessionIsClosed() {
+        TestCluster.TestNode node = cluster.start(1, 1);
         int partition = Partitions.ofClient("lost", TestCluster.PARTITIONS);
         TestClient lost = node.client().connect("lost", true, 60);
         Command takeover = new Command.OpenSession(
@@ -95,9 +90,7 @@ class ReconcilerTest {
         cluster.time.pass(ROUND_MILLIS);
 
         assertThat(lost.closed).isTrue();
-        assertThat(cluster.buckets
-                        .commands(MaintenanceCommand.ListPendingSessions.class)
-                        .isEmpty())
-                .isEqualTo(format < FormatVersion.PENDING_SESSIONS);
+        assertThat(cluster.buckets.commands(MaintenanceCommand.ListPendingSessions.class))
+                .isNotEmpty();
     }
 }

@@ -54,11 +54,9 @@ class NodeMessageCodecTest {
                             new ControlMessage.RouteConfirm.LeaseHolder(1, 1_999))),
             new ControlMessage.RouteConfirm(3, 10, true, List.of(new ControlMessage.RouteConfirm.LeaseHolder(1, 0)), 2),
             new ControlMessage.RouteConfirm(3, 11, false, null, 2),
-            new ControlMessage.RoutePull(4),
             new ControlMessage.RoutePageRequest(NODE, 1, new RouteRequest(-2, 3, true, -4, 5, 6)),
             new ControlMessage.RoutePageResponse(
                     SHARD, 4, -2, new RoutePage(RoutePage.Kind.LISTING, 7, 8, -9, -4, List.of(new ShardRoute("g", 1)))),
-            new ControlMessage.RouteSet(SHARD, 2, 10, 1, 3, List.of(new ShardRoute("g", 1), new ShardRoute("h", 2))),
             new ControlMessage.RouteDigest(
                     5,
                     List.of(new ControlMessage.RouteDigest.PartitionDigest(3, 11, -12)),
@@ -122,10 +120,7 @@ class NodeMessageCodecTest {
                                 new ShardMessage.Publishes.PublishItem(
                                         "q", MESSAGE, DeduplicationId.ofClient("q", 2, 5, 3), null),
                                 new ShardMessage.Publishes.PublishItem(
-                                        "r",
-                                        MESSAGE,
-                                        null,
-                                        new ShardMessage.Publishes.SharedTarget("$share/g/a", 2, LOAN)))),
+                                        "r", MESSAGE, null, new ShardMessage.Publishes.SharedTarget("$share/g/a", 2)))),
                 new ShardMessage.NodeStatistics(7, new long[] {3, Long.MAX_VALUE}));
         List<NodeMessage> read = new ArrayList<>();
 
@@ -143,12 +138,9 @@ class NodeMessageCodecTest {
         assertThat(publishes.items().get(1).origin()).isEqualTo(DeduplicationId.ofClient("q", 2, 5, 3));
         assertThat(((ShardMessage.NodeStatistics) read.get(2)).values()).containsExactly(3, Long.MAX_VALUE);
         assertThat(publishes.items().get(2).share())
-                .isEqualTo(new ShardMessage.Publishes.SharedTarget("$share/g/a", 2, LOAN));
+                .isEqualTo(new ShardMessage.Publishes.SharedTarget("$share/g/a", 2));
         assertThat(written(read)).isEqualTo(written(messages));
     }
-
-    private static final ShardMessage.Publishes.SharedOffer LOAN =
-            new ShardMessage.Publishes.SharedOffer(3, 9, 7, "c", 5);
 
     @Test
     void leasesAreReadAsTheyWereWritten() {

@@ -6,7 +6,6 @@ import io.covey.broker.TestBuckets;
 import io.covey.broker.TestClient;
 import io.covey.broker.TestCluster;
 import io.covey.bucket.batch.Spill;
-import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueOverflow;
@@ -70,18 +69,6 @@ class InterruptedMoveTest {
             }
             assertThat(batch).isGreaterThan(7);
         }
-    }
-
-    @Test
-    void theOracleFindsTheDuplicatesOfFormat13() {
-        assertThat(IntStream.range(0, 10)).anyMatch(batch -> {
-            Run run = new Run(FormatVersion.OUTBOX_MOVES - 1, Setup.IN_MEMORY);
-            run.interruptAt(batch, Disturbance.NODE_FAILS);
-            run.retry();
-            assertThat(run.cluster.buckets.commands(MaintenanceCommand.StartMove.class))
-                    .isEmpty();
-            return run.drain("to").size() > ALL.size();
-        });
     }
 
     @Test

@@ -50,20 +50,8 @@ class QueueMoveTest {
     }
 
     @Test
-    void format13StopsAtTheFirstQos0Message() {
-        TestCluster cluster = queueingQos0(FormatVersion.OUTBOX_MOVES - 1);
-        TestCluster.TestNode node = cluster.start(1, 1);
-
-        assertThat(moveMixedQueue(cluster, node))
-                .containsExactly(new QueueMove.Outcome(
-                        1, "the next message of 'from' has QoS 0; moving it needs format version 14"));
-        assertThat(node.client().connect("to", false, 600).payloads()).containsExactly("1");
-        assertThat(node.client().connect("from", false, 600).payloads()).containsExactly("2", "3");
-    }
-
-    @Test
-    void format13AdoptsASessionWithAQos0MessageInFlight() {
-        TestCluster cluster = queueingQos0(FormatVersion.OUTBOX_MOVES - 1);
+    void aSessionWithAQos0MessageInFlightIsAdopted() {
+        TestCluster cluster = queueingQos0(FormatVersion.OLDEST);
         TestCluster.TestNode node = cluster.start(1, 1);
         TestCluster.TestNode failing = cluster.start(2, 1);
         failing.client().connect("from", false, 600).subscribe("t", QoS.AT_LEAST_ONCE);
@@ -94,7 +82,7 @@ class QueueMoveTest {
         cluster.with((connect, peer, result) ->
                 result.accept(AuthenticationStep.success(new IsolatedPermissions(Permissions.ALL, tenant))));
         assertThat(cluster.start(3, 1).client().connect("from", false, 600).payloads())
-                .containsExactly("2");
+                .containsExactly("1", "2");
     }
 
     private static TestCluster queueingQos0(int format) {

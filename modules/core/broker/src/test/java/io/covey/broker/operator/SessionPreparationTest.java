@@ -13,7 +13,6 @@ import io.covey.broker.TestCluster;
 import io.covey.broker.tenant.TenantQuota;
 import io.covey.broker.tenant.TenantQuotas;
 import io.covey.broker.tenant.TenantResource;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.QoS;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -102,16 +101,6 @@ class SessionPreparationTest {
                 .hasSameSizeAs(fleet)
                 .extracting(PreparationOutcome::kind)
                 .containsOnly(UNCONFIRMED);
-    }
-
-    @Test
-    void anOlderFormatVersionRejectsIt() {
-        cluster = new TestCluster().atFormat(FormatVersion.PREPARED_SESSIONS - 1);
-        node = cluster.start(1, 1);
-
-        assertThat(start(fleet("d", 1), false))
-                .containsExactly(new PreparationOutcome(
-                        REJECTED, "prepared sessions need format version 12; complete the upgrade"));
     }
 
     @ParameterizedTest

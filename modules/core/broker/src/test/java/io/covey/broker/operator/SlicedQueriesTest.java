@@ -5,13 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.covey.broker.TestBuckets.Fault;
 import io.covey.broker.TestClient;
 import io.covey.broker.TestCluster;
-import io.covey.broker.delayed.DelayedPort;
 import io.covey.broker.query.BucketQueries;
 import io.covey.broker.query.QueryCallback;
 import io.covey.broker.query.QueryPage;
 import io.covey.bucket.command.Command;
-import io.covey.bucket.command.DelayedCommand;
-import io.covey.bucket.command.DelayedQuery;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.RankedQuery;
 import io.covey.bucket.command.Result;
@@ -77,7 +74,7 @@ class SlicedQueriesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {8, 9, 10})
+    @ValueSource(ints = {FormatVersion.OLDEST, FormatVersion.NEWEST})
     void everyFormatListsAndDeletes(int format) {
         register(format);
 
@@ -92,11 +89,9 @@ class SlicedQueriesTest {
         node.node.listSessions(SessionSelection.ALL, MaintenanceCommand.SortOrder.ABSENT, 9, callback);
         assertThat(page().first()).extracting(SessionSummary::clientId).containsExactly("d1500");
 
-        boolean sliced = format >= FormatVersion.SLICED_QUERIES;
-        assertThat(sent(MaintenanceCommand.RankSlice.class).findAny().isPresent())
-                .isEqualTo(sliced);
+        assertThat(sent(MaintenanceCommand.RankSlice.class)).isNotEmpty();
         assertThat(sent(MaintenanceCommand.DeleteSessions.class))
-                .allMatch(each -> each.selection().pattern() != sliced);
+                .noneMatch(each -> each.selection().pattern());
     }
 
     @Test
@@ -132,29 +127,6 @@ class SlicedQueriesTest {
             assertThat(page.missing()).containsExactly(3);
             assertThat(page.first()).hasSize(5);
         });
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {9, 10})
-    void matchingDelayedMessagesAreCancelled(int format) {
-        cluster.atFormat(format);
-        TestClient client = node.client().connect("p", true, 0);
-        for (int i = 0; i < 900; i++) {
-            cluster.time.pass(10);
-            client.publish("$delayed/3600/" + (i % 3 == 0 ? "keep" : "drop"), "x", QoS.AT_LEAST_ONCE);
-        }
-        cluster.time.pass(100);
-        List<DelayedPort.Cancelled> outcomes = new ArrayList<>();
-
-        node.node.delayed().cancel(new DelayedQuery("drop", ""), outcomes::add);
-        cluster.time.pass(1_000);
-        node.node.delayed().cancel(new DelayedQuery("", "p"), outcomes::add);
-        cluster.time.pass(1_000);
-
-        assertThat(outcomes)
-                .containsExactly(new DelayedPort.Cancelled(600, List.of()), new DelayedPort.Cancelled(300, List.of()));
-        assertThat(sent(DelayedCommand.CancelMatching.class).count())
-                .isEqualTo(format == 9 ? TestCluster.PARTITIONS + 1 : 0);
     }
 
     @Test

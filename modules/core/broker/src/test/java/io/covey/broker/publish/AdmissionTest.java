@@ -23,7 +23,6 @@ import io.covey.broker.spi.TracerTest;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.model.DropReason;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.settings.DelayedSettings;
 import io.covey.connection.settings.SessionSettings;
@@ -220,19 +219,6 @@ class AdmissionTest {
         isLoaded[0] = true;
         cluster.time.pass(1_000);
         assertThat(routed).hasSize(2);
-    }
-
-    @Test
-    void aWillHasNoSenderWhileOlderNodesMayReadIt() {
-        TestCluster older = new TestCluster().atFormat(FormatVersion.OLDEST);
-        older.start(1, 1)
-                .client()
-                .connect("c", true, 0, new Connect.Will("t", new byte[1], QoS.AT_MOST_ONCE, false, Properties.EMPTY));
-
-        assertThat(older.buckets.commands(Command.OpenSession.class))
-                .singleElement()
-                .extracting("will.sender")
-                .isNull();
     }
 
     @Test

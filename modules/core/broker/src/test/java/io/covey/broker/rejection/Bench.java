@@ -19,7 +19,6 @@ import io.covey.bucket.batch.MemoryPressure;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.model.BucketLimits;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.event.DeliveryOutcome;
@@ -68,8 +67,7 @@ final class Bench {
                 false, row.sender() == Sender.CERTIFICATE, delayed, List.of("state"), List.of());
         cluster = new TestCluster()
                 .with(NodeSettings.SINGLE.with(SessionSettings.DEFAULT.with(extensions)))
-                .with((connect, peer, answer) -> answer.accept(authenticate(connect.clientId())))
-                .atFormat(row.obstacle() == Obstacle.UPGRADE ? FormatVersion.RECEIPTS - 1 : FormatVersion.NEWEST);
+                .with((connect, peer, answer) -> answer.accept(authenticate(connect.clientId())));
         first = cluster.start(1, 1);
         second = cluster.start(2, 1);
         cluster.nodes.values().forEach(this::install);
@@ -139,9 +137,6 @@ final class Bench {
         eachNode(node -> node.node.storageFull(obstacle == Obstacle.STORAGE));
         if (obstacle == Obstacle.RECEIPTS) {
             fillWithReceipts();
-        }
-        if (obstacle != Obstacle.UPGRADE) {
-            cluster.atFormat(FormatVersion.NEWEST);
         }
         if (row.tenancy() != Tenancy.NONE) {
             limitTenant(

@@ -23,8 +23,6 @@ enum Obstacle {
     RETAINED_EVICT(QuotaReason.RETAINED_BYTES),
     /** No further delayed message can be stored. */
     DELAYED_COUNT(QuotaReason.DELAYED_MESSAGES),
-    /** A member runs a release without receipts. */
-    UPGRADE(QuotaReason.UPGRADE),
     /** A full sink holds up so many receipts that every partition has reached its limit for them. */
     RECEIPTS(QuotaReason.RECEIPTS),
     TENANT_QUEUED(QuotaReason.TENANT),

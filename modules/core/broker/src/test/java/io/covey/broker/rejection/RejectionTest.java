@@ -260,7 +260,6 @@ class RejectionTest {
     private static boolean isTracked(Row row) {
         return row.sender().qos != QoS.AT_MOST_ONCE
                 && row.sender() != Sender.EVENT
-                && row.sender() != Sender.CERTIFICATE
-                && !(row.sender() == Sender.WILL && row.obstacle() == Obstacle.UPGRADE);
+                && row.sender() != Sender.CERTIFICATE;
     }
 }

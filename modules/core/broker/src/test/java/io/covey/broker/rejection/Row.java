@@ -52,10 +52,8 @@ record Row(Sender sender, Obstacle obstacle, Retain retain, Tenancy tenancy) {
                 && switch (sender) {
                     case BRIDGE, REST, PLUGIN, REPUBLISH, KAFKA -> tenancy != Tenancy.MEMBER;
                     // A deferred queue needs the upgrade, and is deleted with its tenant.
-                    case DEFERRED ->
-                        tenancy == Tenancy.SHARED
-                                && obstacle != Obstacle.UPGRADE
-                                && obstacle != Obstacle.TENANT_DELETED;
+                    case DEFERRED -> tenancy == Tenancy.SHARED && obstacle != Obstacle.TENANT_DELETED;
+
                     // A full partition rejects the large subscription itself.
                     case EVENT -> retain == Retain.OFF && tenancy != Tenancy.SHARED && obstacle != Obstacle.BUCKET;
                     case CERTIFICATE -> retain == Retain.UPDATE;

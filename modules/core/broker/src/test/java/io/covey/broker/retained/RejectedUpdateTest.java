@@ -201,11 +201,4 @@ class RejectedUpdateTest {
         full.passSeconds(1);
         full.assertDeleted(certificate);
     }
-
-    @Test
-    void aClusterAtFormat13DeletesNothing() {
-        Fixture full = new Fixture(Limit.RETAINED_BYTES.limits, 13, false);
-        full.publish(full.v3(), TOPIC, LARGE, QoS.AT_LEAST_ONCE);
-        full.assertKept();
-    }
 }

@@ -7,7 +7,6 @@ import io.covey.broker.TestClient;
 import io.covey.broker.TestCluster;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.Partitions;
 import io.covey.protocol.QoS;
 import java.util.function.IntConsumer;
@@ -116,21 +115,6 @@ class RetainedLocatorTest {
 
         assertThat(publisher.pubAcks()).hasSize(DEVICES + 1);
         assertThat(cluster.buckets.commands(Command.class)).hasSize(1);
-    }
-
-    @Test
-    void allPartitionsAreReadUntilTheClusterHasFormat10() {
-        cluster.atFormat(FormatVersion.RETAINED_SHAPES - 1);
-        TestCluster.TestNode node = startWithFleet();
-        assertThat(subscribe(node, "device/7/#").payloads()).containsExactly("status 7");
-        assertThat(reads()).isEqualTo(TestCluster.PARTITIONS);
-        assertThat(cluster.buckets.commands(MaintenanceCommand.IndexRetained.class))
-                .isEmpty();
-
-        cluster.atFormat(FormatVersion.RETAINED_SHAPES);
-        assertThat(subscribe(node, "device/8/#").payloads()).containsExactly("status 8");
-        assertThat(subscribe(node, "device/9/#").payloads()).containsExactly("status 9");
-        assertThat(reads()).isEqualTo(2 * TestCluster.PARTITIONS + 1);
     }
 
     @Test

@@ -3,14 +3,12 @@ package io.covey.broker.shared;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.broker.TestClient;
-import io.covey.broker.TestCluster;
 import io.covey.broker.operator.GroupReport;
 import io.covey.bucket.command.GroupQueuesQuery;
 import io.covey.bucket.command.GroupQueuesQuery.Condition;
 import io.covey.bucket.command.GroupQueuesQuery.Home;
 import io.covey.bucket.command.GroupQueuesQuery.Member;
 import io.covey.bucket.command.GroupQueuesQuery.Spreading;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.QoS;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,14 +87,5 @@ class GroupReportTest {
         assertThat(home("sticky").keyOwner()).isEqualTo("b");
         assertThat(home("sticky").spreading()).isEqualTo(Spreading.STICKY);
         assertThat(groups.totals().groups().unspread()).isEqualTo(Map.of(Spreading.STICKY, 1));
-    }
-
-    @Test
-    void requiresFormatVersion9() {
-        GroupFixture old = new GroupFixture(new TestCluster().atFormat(FormatVersion.GROUP_LOANS - 1), 50);
-        GroupQueuesQuery query = new GroupQueuesQuery(GroupFixture.filter("any"), "");
-
-        assertThat(old.node().node.ranking().supports(query)).isFalse();
-        assertThat(groups.node().node.ranking().supports(query)).isTrue();
     }
 }

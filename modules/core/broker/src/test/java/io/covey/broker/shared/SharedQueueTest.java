@@ -135,22 +135,10 @@ class SharedQueueTest {
 
         TestClient quick = persistent(second, "quick");
         cluster.time.pass(100);
-        if (cluster.loans()) {
-            assertThat(quick.payloads()).as("all that was never sent").containsExactly("5", "6", "3", "4");
-            slow.breakConnection();
-            cluster.time.pass(100);
-            assertThat(quick.payloads()).containsExactly("5", "6", "3", "4", "1", "2");
-            return;
-        }
-        assertThat(quick.payloads()).as("beyond the slow one's room of 4").containsExactly("5", "6");
-
+        assertThat(quick.payloads()).as("all that was never sent").containsExactly("5", "6", "3", "4");
         slow.breakConnection();
         cluster.time.pass(100);
-        assertThat(quick.payloads()).as("what was never sent").containsExactly("5", "6", "3", "4");
-
-        first.client().connect("slow", true, 0);
-        cluster.time.pass(100);
-        assertThat(quick.payloads()).as("what was not acknowledged").containsExactly("5", "6", "3", "4", "1", "2");
+        assertThat(quick.payloads()).containsExactly("5", "6", "3", "4", "1", "2");
     }
 
     @Test
@@ -201,8 +189,7 @@ class SharedQueueTest {
     }
 
     @Test
-    @DisplayName(
-            "kill -9 of a member's node: QoS 1 goes to another member; at format version 8, a session keeps its own")
+    @DisplayName("kill -9 of a member's node: QoS 1 goes to another member")
     void aKilledNodesMessagesAreNotLost() {
         TestClient c = second.client();
         c.acknowledges = false;
@@ -221,13 +208,8 @@ class SharedQueueTest {
         TestClient back = first.client().connect("b", false, 3_600);
         cluster.time.pass(100);
 
-        if (cluster.loans()) {
-            assertThat(all(a)).containsExactly("1", "2", "3", "4");
-            assertThat(back.payloads()).isEmpty();
-        } else {
-            assertThat(a.payloads()).isEqualTo(c.payloads());
-            assertThat(back.payloads()).isEqualTo(ofB);
-        }
+        assertThat(all(a)).containsExactly("1", "2", "3", "4");
+        assertThat(back.payloads()).isEmpty();
     }
 
     @Test

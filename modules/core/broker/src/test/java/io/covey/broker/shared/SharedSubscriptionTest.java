@@ -184,9 +184,7 @@ class SharedSubscriptionTest {
 
         publish(publisher, "t", QoS.AT_LEAST_ONCE, 30);
 
-        if (cluster.loans()) {
-            cluster.time.pass(200); // until the idle member takes over what was prefetched
-        }
+        cluster.time.pass(200); // until the idle member takes over what was prefetched
         assertThat(slow.payloads()).hasSize(3);
         assertThat(quick.payloads()).hasSize(27);
     }
@@ -235,16 +233,11 @@ class SharedSubscriptionTest {
         a.breakConnection();
         cluster.time.pass(1_000);
 
-        DropReport one = new DropReport("$share/g/t", DropReport.Cause.GROUP_ENDED, 0, "t", 1);
-        if (cluster.loans()) {
-            assertThat(cluster.buckets
-                            .owner(Partitions.ofShared("$share/g/t", TestCluster.PARTITIONS))
-                            .takeDrops())
-                    .containsExactly(new DropReport("$share/g/t", DropReport.Cause.GROUP_ENDED, 0, "t", 2));
-            assertThat(first.events.lost).isEmpty();
-        } else {
-            assertThat(first.events.lost).containsExactly(one, one);
-        }
+        assertThat(cluster.buckets
+                        .owner(Partitions.ofShared("$share/g/t", TestCluster.PARTITIONS))
+                        .takeDrops())
+                .containsExactly(new DropReport("$share/g/t", DropReport.Cause.GROUP_ENDED, 0, "t", 2));
+        assertThat(first.events.lost).isEmpty();
         assertThat(second.events.lost).isEmpty();
     }
 

@@ -12,7 +12,6 @@ import io.covey.broker.publish.SinkInput;
 import io.covey.broker.publish.Violation;
 import io.covey.broker.spi.NodeSettings;
 import io.covey.broker.spi.Tracer;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.connection.settings.DelayedSettings;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.protocol.Properties;
@@ -113,18 +112,16 @@ class SparkplugBirthsTest implements MessageValidator {
     }
 
     @Test
-    void membersAreResolvedOnceTheUpgradeIsComplete() {
-        cluster.atFormat(FormatVersion.SPARKPLUG_MEMBERS - 1);
+    void theMembersOfATemplateAreResolved() {
         TestClient edge = start(1).client().connect("edge", true, 0);
         // The metric t with a Template that has the member m.
         byte[] birth = HexFormat.of().parseHex("120f0a01741001" + "92010712050a016d1001");
         edge.packet(new Publish(false, QoS.AT_MOST_ONCE, false, "spBv1.0/g/NBIRTH/n", 0, Properties.EMPTY, birth));
-        for (int format : List.of(FormatVersion.SPARKPLUG_MEMBERS - 1, FormatVersion.SPARKPLUG_MEMBERS)) {
-            cluster.atFormat(format).time.pass(1_000);
-            edge.publish("spBv1.0/g/NDATA/n", "", QoS.AT_MOST_ONCE);
-            cluster.time.pass(100);
-        }
-        assertThat(names).containsExactly("t", "t/m");
+        cluster.time.pass(1_000);
+        edge.publish("spBv1.0/g/NDATA/n", "", QoS.AT_MOST_ONCE);
+        cluster.time.pass(100);
+
+        assertThat(names).containsExactly("t/m");
     }
 
     @Test

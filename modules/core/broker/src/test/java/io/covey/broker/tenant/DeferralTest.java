@@ -34,7 +34,6 @@ class DeferralTest {
 
     private final TestCluster cluster = new TestCluster(
                     BucketLimits.DEFAULT.withQueues(1_000, QUEUE_BYTES, QueueOverflow.REFUSE))
-            .atFormat(FormatVersion.FAIR_TENANTS)
             .with((connect, peer, answer) ->
                     answer.accept(AuthenticationStep.success(new IsolatedPermissions(Permissions.ALL, Namespace.ALL))));
     private final TestCluster.TestNode first = cluster.start(1, 2);

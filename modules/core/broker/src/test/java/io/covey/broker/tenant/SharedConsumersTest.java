@@ -13,7 +13,6 @@ import io.covey.broker.spi.SinkTracer;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.Partitions;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.spi.AuthenticationStep;
@@ -51,7 +50,6 @@ class SharedConsumersTest {
     private static final String SINK = "$sink/db/0";
 
     private final TestCluster cluster = new TestCluster()
-            .atFormat(FormatVersion.FAIR_TENANTS)
             .with((connect, peer, answer) -> answer.accept(AuthenticationStep.success(
                     new IsolatedPermissions(Permissions.ALL, namespaceOf(connect.clientId())))));
     private final TestCluster.TestNode first = cluster.start(1, 2);

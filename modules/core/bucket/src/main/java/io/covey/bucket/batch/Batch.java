@@ -97,7 +97,7 @@ public record Batch(ShardAddress sender, long sequence, long timeMillis, List<Co
 
     /** Returns the oldest {@link FormatVersion} that has these commands. Their sender may learn of a new one first. */
     public int formatMin() {
-        int format = FormatVersion.OLDEST;
+        int format = Command.ANY_FORMAT;
         for (int i = 0; i < commands.size(); i++) {
             format = Math.max(format, commands.get(i).formatMin());
         }

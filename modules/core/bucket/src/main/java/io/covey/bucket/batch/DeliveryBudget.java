@@ -1,9 +1,8 @@
 package io.covey.bucket.batch;
 
-import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The memory that a node allows for messages in flight, which cannot be moved to disk. All consumers have the same
@@ -44,23 +43,15 @@ public record DeliveryBudget(long bytesMax, long otherBytes, long stalledBytes) 
         return halvings >= STEPS ? 0 : SESSION_BYTES_MAX >> halvings;
     }
 
-    /** Returns what a batch at this {@link FormatVersion} carries of the budget. */
-    public @Nullable DeliveryBudget at(int format) {
-        if (format >= FormatVersion.STALLED_CONSUMERS) {
-            return this;
-        }
-        return format >= FormatVersion.BACKLOG_BUDGETS ? new DeliveryBudget(bytesMax, otherBytes) : null;
-    }
-
     void write(ByteWriter out, int format) {
         out.varLong(bytesMax).varLong(otherBytes);
-        if (format >= FormatVersion.STALLED_CONSUMERS) {
+        if (format >= ReplayedFormat.STALLED_CONSUMERS) {
             out.varLong(stalledBytes);
         }
     }
 
     static DeliveryBudget read(ByteReader in, int format) {
         return new DeliveryBudget(
-                in.varLong(), in.varLong(), format >= FormatVersion.STALLED_CONSUMERS ? in.varLong() : 0);
+                in.varLong(), in.varLong(), format >= ReplayedFormat.STALLED_CONSUMERS ? in.varLong() : 0);
     }
 }

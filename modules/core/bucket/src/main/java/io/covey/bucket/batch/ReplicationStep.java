@@ -4,6 +4,7 @@ import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.BucketVersion;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.UnknownFormatException;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param spill set if waiting messages are moved to disk after the batch
  * @param delivery the owner's budget; set only if it has delayed a message
  * @param format the bucket's {@link FormatVersion} after the batch
- * @param skipsNumbers whether the bucket's deduplication numbers and epochs skip ahead before the batch; needs
- *     {@link FormatVersion#TIMED_NUMBERS}
+ * @param skipsNumbers whether the bucket's deduplication numbers and epochs skip ahead before the batch
  */
 public record ReplicationStep(
         long owner,
@@ -55,9 +55,6 @@ public record ReplicationStep(
 
     /** The bit beside the pressure level for {@link #skipsNumbers}. */
     private static final int SKIPS_NUMBERS = 0x10;
-
-    /** The format version of a step that does not state one. */
-    private static final int IMPLIED_FORMAT = 8;
 
     /** Creates a step in the newest format, without a spill. */
     public ReplicationStep(
@@ -98,10 +95,8 @@ public record ReplicationStep(
                         | (spill == null ? 0 : WITH_SPILL)
                         | (delivery == null ? 0 : WITH_DELIVERY)
                         | (skipsNumbers ? SKIPS_NUMBERS : 0)
-                        | (format == IMPLIED_FORMAT ? 0 : WITH_FORMAT));
-        if (format != IMPLIED_FORMAT) {
-            out.u8(format);
-        }
+                        | WITH_FORMAT)
+                .u8(format);
         if (spill != null) {
             spill.write(out);
         }
@@ -123,7 +118,7 @@ public record ReplicationStep(
         BucketLimits limits = known == null ? BucketLimits.read(in) : known;
         long timeMillis = in.varLong();
         int flags = in.u8();
-        int format = (flags & WITH_FORMAT) == 0 ? IMPLIED_FORMAT : in.u8();
+        int format = (flags & WITH_FORMAT) == 0 ? ReplayedFormat.FIRST : in.u8();
         if (format > FormatVersion.NEWEST) {
             throw new UnknownFormatException("a replication step", format, FormatVersion.NEWEST);
         }

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * those are replicated.
  */
 public sealed interface Command {
+    /** The {@link #formatMin} of a command that every supported format version has. */
+    int ANY_FORMAT = 0;
+
     /** The estimated size of a command in bytes, excluding messages and filters. */
     long BYTES = 128;
 
@@ -46,7 +49,7 @@ public sealed interface Command {
      * version before the bucket's owner does.
      */
     default int formatMin() {
-        return FormatVersion.OLDEST;
+        return ANY_FORMAT;
     }
 
     /** Returns whether this is a read-only query, which backups skip and the write-ahead log omits. */
@@ -226,7 +229,7 @@ public sealed interface Command {
 
         @Override
         public int formatMin() {
-            return aliases.isEmpty() ? FormatVersion.OLDEST : FormatVersion.OWNERS;
+            return aliases.isEmpty() ? ANY_FORMAT : FormatVersion.OWNERS;
         }
 
         @Override
@@ -374,7 +377,7 @@ public sealed interface Command {
 
     /**
      * Creates an offline session with subscriptions, unless the client id has a session. Returns
-     * {@link Result.SessionPrepared} or {@link Result.QuotaExceeded}. Needs {@code FormatVersion.PREPARED_SESSIONS}.
+     * {@link Result.SessionPrepared} or {@link Result.QuotaExceeded}.
      *
      * @param expirySeconds the Session Expiry Interval, which counts from now; 0xFFFFFFFF never expires
      * @param user the only user who may open the session while sessions are bound, or {@link OpenSession#ANONYMOUS}
@@ -405,11 +408,6 @@ public sealed interface Command {
         @Override
         public CommandType type() {
             return CommandType.PREPARE_SESSION;
-        }
-
-        @Override
-        public int formatMin() {
-            return FormatVersion.PREPARED_SESSIONS;
         }
 
         @Override
@@ -848,8 +846,7 @@ public sealed interface Command {
     record StoreRetained(Message message, @Nullable DeduplicationId origin, boolean atQuota, OnRejection onRejection)
             implements Command {
         /**
-         * What happens to the topic's old value if a limit rejects the message. Deleting needs
-         * {@code FormatVersion.RETAINED_UPDATES}. The ordinals are serialized, so do not reorder the constants.
+         * What happens to the topic's old value if a limit rejects the message. The ordinals are serialized, so do not reorder the constants.
          */
         public enum OnRejection {
             /** The publisher is notified, or the message is retried. */
@@ -895,14 +892,6 @@ public sealed interface Command {
                 return CommandType.STORE_OR_DELETE_TAG;
             }
             return atQuota ? CommandType.STORE_AT_QUOTA_TAG : type().tag();
-        }
-
-        @Override
-        public int formatMin() {
-            if (origin != null && origin.isOfLock()) {
-                return FormatVersion.FENCED_RECORDS;
-            }
-            return onRejection == OnRejection.KEEP_OLD ? FormatVersion.OLDEST : FormatVersion.RETAINED_UPDATES;
         }
 
         @Override

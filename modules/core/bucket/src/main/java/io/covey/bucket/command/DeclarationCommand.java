@@ -1,6 +1,5 @@
 package io.covey.bucket.command;
 
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -9,13 +8,8 @@ import io.covey.protocol.topic.TopicFilters;
 import java.util.List;
 import java.util.Objects;
 
-/** A command for a declared group or its dead letters. Requires {@code FormatVersion.DECLARED_GROUPS}. */
+/** A command for a declared group or its dead letters. */
 public sealed interface DeclarationCommand extends Command.SharedBase {
-
-    @Override
-    default int formatMin() {
-        return FormatVersion.DECLARED_GROUPS;
-    }
 
     /**
      * Declares a group, or changes its declaration. Returns {@link Result.Done}; {@link Result.QuotaExceeded}; or {@link

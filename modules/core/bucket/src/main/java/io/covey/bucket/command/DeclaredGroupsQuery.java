@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Lists the declared groups by filter. Requires {@code FormatVersion.DECLARED_GROUPS}. */
+/** Lists the declared groups by filter. */
 public record DeclaredGroupsQuery() implements RankedQuery<DeclaredGroupsQuery.Item> {
 
     /**

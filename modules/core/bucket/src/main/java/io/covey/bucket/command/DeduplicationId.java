@@ -59,7 +59,7 @@ public record DeduplicationId(String source, long incarnation, long number, long
 
     /**
      * Returns the origin of an administrative record that was written under the lock with this fencing token, or null
-     * for the token 0. Needs {@code FormatVersion.FENCED_RECORDS}.
+     * for the token 0.
      */
     public static @Nullable DeduplicationId ofLock(long token) {
         return token == 0 ? null : new DeduplicationId(LOCK_SOURCE, token, 1, 1);

@@ -31,7 +31,7 @@ public sealed interface DelayedCommand extends Command.DelayedBase {
 
         @Override
         public int formatMin() {
-            return delayed.subject().isEmpty() ? FormatVersion.OLDEST : FormatVersion.DELAYED_SUBJECTS;
+            return delayed.subject().isEmpty() ? ANY_FORMAT : FormatVersion.DELAYED_SUBJECTS;
         }
 
         @Override

@@ -1,6 +1,5 @@
 package io.covey.bucket.command;
 
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.event.ClientDetails;
 import io.covey.bucket.model.event.ClientEvent;
 import io.covey.bucket.model.event.DeliveryOutcome;
@@ -150,11 +149,6 @@ public sealed interface EventCommand extends Command.EventBase {
         }
 
         @Override
-        public int formatMin() {
-            return FormatVersion.REST_CLAIMS;
-        }
-
-        @Override
         public void write(ByteWriter out) {
             out.i64(key.getMostSignificantBits())
                     .i64(key.getLeastSignificantBits())
@@ -194,11 +188,6 @@ public sealed interface EventCommand extends Command.EventBase {
         @Override
         public CommandType type() {
             return CommandType.LOCK_RESPONSES;
-        }
-
-        @Override
-        public int formatMin() {
-            return FormatVersion.REST_CLAIMS;
         }
 
         @Override

@@ -12,13 +12,8 @@ import io.covey.routing.ShardAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A command for the home or another queue of a Shared Subscription group. Requires {@code FormatVersion.GROUP_LOANS}. */
+/** A command for the home or another queue of a Shared Subscription group. */
 public sealed interface GroupCommand extends Command.SharedBase {
-    @Override
-    default int formatMin() {
-        return FormatVersion.GROUP_LOANS;
-    }
-
     /**
      * Queues a message in one queue only. Returns {@link Result.Appended}; {@link Result.Redirected} from the home of a
      * spread group; or {@link Result.Fenced} if there is no part of this generation.
@@ -134,11 +129,6 @@ public sealed interface GroupCommand extends Command.SharedBase {
             ListCodec.write(reports, LoanReport::write, out);
         }
 
-        @Override
-        public int formatMin() {
-            return reports.stream().mapToInt(LoanReport::formatMin).max().orElse(FormatVersion.GROUP_LOANS);
-        }
-
         static Settle read(ByteReader in) {
             return new Settle(QueueName.read(in), ShardAddress.read(in), ListCodec.read(in, LoanReport::read));
         }
@@ -150,13 +140,6 @@ public sealed interface GroupCommand extends Command.SharedBase {
      * @param number the number of the update's outbox entry
      */
     record Update(GroupUpdate update, long number) implements GroupCommand {
-
-        @Override
-        public int formatMin() {
-            return update instanceof GroupUpdate.Configure configure && configure.declaration() != null
-                    ? FormatVersion.DECLARED_GROUPS
-                    : FormatVersion.GROUP_LOANS;
-        }
 
         @Override
         public CommandType type() {

@@ -11,7 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the queues of one group. It requires format version 9, because older nodes cannot decode it.
+ * Reads the queues of one group.
  *
  * @param topic the topic for {@link Home#keyOwner}, or the empty string
  */

@@ -1,6 +1,5 @@
 package io.covey.bucket.command;
 
-import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
@@ -151,16 +150,6 @@ public record LoanReport(
     /** Returns how many messages the report binds to the member. */
     public int boundCount() {
         return begun.length + transferred.length;
-    }
-
-    /** Returns the oldest {@link FormatVersion} that has all parts of this report. */
-    int formatMin() {
-        if (!failed.isEmpty()) {
-            return failed.stream().allMatch(each -> each.counts() && each.cause != GroupDeadLetter.Cause.STOPPED)
-                    ? FormatVersion.DECLARED_GROUPS
-                    : FormatVersion.ATTRIBUTED_FAILURES;
-        }
-        return overdue.length > 0 || has(STARVED) ? FormatVersion.OVERDUE_LOANS : FormatVersion.GROUP_LOANS;
     }
 
     static void write(ByteWriter out, LoanReport report) {

@@ -283,11 +283,6 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         }
 
         @Override
-        public int formatMin() {
-            return FormatVersion.OUTBOX_MOVES;
-        }
-
-        @Override
         public void write(ByteWriter out) {
             out.string(from).string(to).varInt(max).bool(withInFlight);
         }
@@ -317,11 +312,6 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         @Override
         public CommandType type() {
             return CommandType.APPEND_MOVED;
-        }
-
-        @Override
-        public int formatMin() {
-            return FormatVersion.OUTBOX_MOVES;
         }
 
         @Override
@@ -357,11 +347,6 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         @Override
         public CommandType type() {
             return CommandType.FINISH_MOVE;
-        }
-
-        @Override
-        public int formatMin() {
-            return FormatVersion.OUTBOX_MOVES;
         }
 
         @Override
@@ -615,11 +600,6 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         }
 
         @Override
-        public int formatMin() {
-            return FormatVersion.RETAINED_SHAPES;
-        }
-
-        @Override
         public void write(ByteWriter out) {}
     }
 
@@ -723,7 +703,7 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
 
     /**
      * Runs a bounded part of a query that {@link RankedQuery#scans}. The bucket keeps no state between the slices, so a
-     * scan continues on a new owner. Requires {@code FormatVersion.SLICED_QUERIES}. Returns {@link Result.RankedSlice}.
+     * scan continues on a new owner. Returns {@link Result.RankedSlice}.
      *
      * @param paged whether to list every match in the order of the scan, instead of the first ones in the query's order.
      *     The slice then ends at the rank's {@code max}. Only for sessions and delayed messages
@@ -853,11 +833,6 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         @Override
         public int tag() {
             return restamps ? CommandType.PURGE_AND_RESTAMP_TAG : type().tag();
-        }
-
-        @Override
-        public int formatMin() {
-            return FormatVersion.DEAD_LETTER_OWNERS;
         }
 
         @Override

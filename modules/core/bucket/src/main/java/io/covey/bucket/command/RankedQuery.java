@@ -78,7 +78,7 @@ public sealed interface RankedQuery<T>
         }
     }
 
-    /** Sorts the sessions of a selection. Requires {@code FormatVersion.SLICED_QUERIES}. */
+    /** Sorts the sessions of a selection. */
     record Selected(SessionSelection selection, MaintenanceCommand.SortOrder sortOrder)
             implements RankedQuery<Result.SessionSummary> {
         @Override

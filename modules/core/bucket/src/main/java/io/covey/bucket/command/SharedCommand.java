@@ -130,7 +130,7 @@ public sealed interface SharedCommand extends Command.SharedBase {
 
         @Override
         public int formatMin() {
-            return claim == null ? FormatVersion.OLDEST : FormatVersion.OWNERS;
+            return claim == null ? ANY_FORMAT : FormatVersion.OWNERS;
         }
 
         @Override
@@ -225,7 +225,7 @@ public sealed interface SharedCommand extends Command.SharedBase {
      */
     record ReportProgress(String filter, String clientId, long incarnation, long completed, long epoch)
             implements SharedCommand {
-        /** For round-robin groups, whose commands older releases must be able to replay. */
+        /** The epoch in the reports of round-robin groups, which store none. */
         public static final long ANY_EPOCH = Long.MAX_VALUE;
 
         public ReportProgress(String filter, String clientId, long incarnation, long completed) {

@@ -3,10 +3,10 @@ package io.covey.bucket.deduplication;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.memory.MemoryAccount;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.numbering.Derivation;
 import io.covey.bucket.numbering.Issuer;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.tenant.DeferralFence;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -161,9 +161,9 @@ public final class DeduplicationTable {
     public boolean isRetriedInOrder(DeduplicationId origin) {
         Issuer issuer = Issuer.ignoringSink(origin.source());
         if (issuer == Issuer.KAFKA || issuer == Issuer.REPUBLISHED_KAFKA || issuer == Issuer.DEFERRED) {
-            return memoryAccount.hasFormat(FormatVersion.ORDERED_REJECTIONS);
+            return memoryAccount.hasFormat(ReplayedFormat.ORDERED_REJECTIONS);
         }
-        return issuer.isRepublished() && memoryAccount.hasFormat(FormatVersion.ORDERED_REPUBLISHING);
+        return issuer.isRepublished() && memoryAccount.hasFormat(ReplayedFormat.ORDERED_REPUBLISHING);
     }
 
     /**

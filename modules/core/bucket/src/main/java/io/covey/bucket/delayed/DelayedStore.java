@@ -11,7 +11,6 @@ import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.TenantLedger;
 import io.covey.bucket.model.DelayedKey;
 import io.covey.bucket.model.DelayedMessage;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.MemoryShare;
 import io.covey.bucket.model.Partitions;
 import io.covey.bucket.model.QueueEntry;
@@ -19,6 +18,7 @@ import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.bucket.outbox.Outbox;
 import io.covey.bucket.queue.FragmentSection;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.tenant.FairShare;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -51,7 +51,7 @@ public final class DelayedStore {
     private static final int SCANNED_MAX = 4_096;
     private static final long RELEASED_BYTES_MAX = 1 << 20;
 
-    /** Before {@link FormatVersion#MEMORY_ACCOUNT}, delayed messages may use only half of the bucket. */
+    /** Before {@link ReplayedFormat#MEMORY_ACCOUNT}, delayed messages may use only half of the bucket. */
     private static final int BUCKET_SHARE = 2;
 
     private final MemoryAccount memoryAccount;
@@ -79,7 +79,7 @@ public final class DelayedStore {
                 && memoryAccount.isSmallTenant(topic, TenantLedger.Item.DELAYED_BYTES, bytes);
         boolean full = FairShare.charged(messages.size(), small) >= store.messagesMax()
                 || !memoryAccount.admitsStored(MemoryShare.DELAYED, topic, delayed.bytes(), bytes)
-                || (!memoryAccount.hasFormat(FormatVersion.MEMORY_ACCOUNT)
+                || (!memoryAccount.hasFormat(ReplayedFormat.MEMORY_ACCOUNT)
                         && bytes + delayed.bytes() > memoryAccount.limits().bucketBytesMax() / BUCKET_SHARE);
         QuotaReason quotaReason =
                 full ? QuotaReason.DELAYED_MESSAGES : memoryAccount.checkMessageQuota(delayed.bytes());
@@ -152,7 +152,7 @@ public final class DelayedStore {
     }
 
     private Result cancel(List<DelayedKey> keys) {
-        if (memoryAccount.hasFormat(FormatVersion.COMPLETE_OUTCOMES)) {
+        if (memoryAccount.hasFormat(ReplayedFormat.COMPLETE_OUTCOMES)) {
             for (DelayedKey key : keys) { // [one outcome]
                 Message message = Objects.requireNonNull(messages.get(key)).message();
                 memoryAccount.outcomes().record("", "", message, DeliveryOutcome.CANCELLED);

@@ -5,11 +5,11 @@ import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.OutcomeRecorder;
 import io.covey.bucket.model.DropReport;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.Partitions;
 import io.covey.bucket.model.event.ClientEvent;
 import io.covey.bucket.outbox.Outbox;
 import io.covey.bucket.queue.FragmentSection;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
@@ -77,7 +77,7 @@ public final class EventLog {
      * @param withReceiver adds the details of the receiver's connection
      */
     void collectOutcomes(UnaryOperator<ClientEvent> withReceiver) {
-        boolean namesReceivers = memoryAccount.hasFormat(FormatVersion.RECEIPT_PARTIES);
+        boolean namesReceivers = memoryAccount.hasFormat(ReplayedFormat.RECEIPT_PARTIES);
         List<ClientEvent> outcomes = memoryAccount.outcomes().takeOutcomes();
         for (int i = 0; i < outcomes.size(); i++) {
             restore(namesReceivers ? withReceiver.apply(outcomes.get(i)) : outcomes.get(i));

@@ -4,12 +4,12 @@ import io.covey.bucket.broadcast.BroadcastLog;
 import io.covey.bucket.broadcast.BroadcastReader;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.DropReport;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.queue.Backlog;
 import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.queue.PendingBroadcasts;
 import io.covey.bucket.queue.QueuedMessage;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionTable;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ final class BroadcastEviction {
 
     BroadcastEviction(MemoryAccount memoryAccount, SessionTable sessions) {
         this.sessions = sessions;
-        this.checksEffect = memoryAccount.hasFormat(FormatVersion.EFFECTIVE_EVICTION);
+        this.checksEffect = memoryAccount.hasFormat(ReplayedFormat.EFFECTIVE_EVICTION);
     }
 
     /** Evicts a queue's oldest message. Returns the number of lost messages, which is higher for a broadcast. */

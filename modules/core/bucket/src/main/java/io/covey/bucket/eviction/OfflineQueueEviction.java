@@ -5,9 +5,9 @@ import io.covey.bucket.group.GroupTable;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.TenantLedger;
 import io.covey.bucket.model.DropReport;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.queue.SpillableQueue;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.session.DormantIndex;
 import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionState;
@@ -72,18 +72,18 @@ public final class OfflineQueueEviction {
         boolean forBucket = memoryAccount.bytes() > bucketMax / 100 * 80;
         DropReport.Cause cause = forBucket ? DropReport.Cause.EVICTED_FOR_BUCKET : DropReport.Cause.EVICTED_FOR_NODE;
         long limit = forBucket ? bucketMax : 0;
-        if (memoryAccount.hasFormat(FormatVersion.EFFECTIVE_EVICTION)) {
+        if (memoryAccount.hasFormat(ReplayedFormat.EFFECTIVE_EVICTION)) {
             sessions.audiences().logs().forEach(log -> log.storage().releaseWritten()); // the disk still has these
         }
         List<SessionState> offline = offlineSessions();
-        if (memoryAccount.tenants().isEmpty() || !memoryAccount.hasFormat(FormatVersion.TENANTS)) {
+        if (memoryAccount.tenants().isEmpty() || !memoryAccount.hasFormat(ReplayedFormat.TENANTS)) {
             return evict(offline, queue -> true, until, cause, limit);
         }
         // The queues without a tenant together count as one tenant.
         TenantLedger tenants = memoryAccount.tenants();
         long ofTenants = tenants.all(QUEUED).sum();
         // Admission bounds what tenants have in shared queues, and evicting from those would hit all of them.
-        long shared = memoryAccount.hasFormat(FormatVersion.FAIR_TENANTS)
+        long shared = memoryAccount.hasFormat(ReplayedFormat.FAIR_TENANTS)
                 ? tenants.shared().values().stream()
                         .mapToLong(TenantSizes::totalBytes)
                         .sum()

@@ -13,12 +13,12 @@ import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.memory.TenantLedger;
 import io.covey.bucket.model.DropReport;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.queue.QueueRotation;
 import io.covey.bucket.queue.SpillableQueue;
 import io.covey.bucket.queue.SpilledQueue;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.retained.RetainedStore;
 import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionState;
@@ -72,7 +72,8 @@ public final class TenantMaintenance {
     }
 
     public Result read(MaintenanceCommand.ReadTenants read) {
-        List<SharedBacklog> shared = memoryAccount.hasFormat(FormatVersion.FAIR_TENANTS) ? sharedBacklogs() : List.of();
+        List<SharedBacklog> shared =
+                memoryAccount.hasFormat(ReplayedFormat.FAIR_TENANTS) ? sharedBacklogs() : List.of();
         long digest = ledger.digest() + (shared.isEmpty() ? 0 : shared.hashCode());
         return digest == read.knownDigest()
                 ? new Result.TenantUsages(digest, List.of(), List.of())

@@ -15,6 +15,7 @@ import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.GroupSize;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionState;
 import io.covey.protocol.Message;
@@ -95,7 +96,7 @@ public final class Declarations {
             return EmptyResults.FENCED;
         }
         long first = replay.firstSequence();
-        boolean countsExpired = groups.context.memory().hasFormat(FormatVersion.ATTRIBUTED_FAILURES);
+        boolean countsExpired = groups.context.memory().hasFormat(ReplayedFormat.ATTRIBUTED_FAILURES);
         int expired = 0;
         for (int i = 0; i < replay.letters().size(); i++) {
             DeduplicationId origin = new DeduplicationId(replay.source(), 0, first + i, first);

@@ -8,10 +8,10 @@ import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.group.Loan.State;
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.DropReport;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration.Retries;
 import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.bucket.queue.QueuedMessage;
+import io.covey.bucket.replay.ReplayedFormat;
 import java.util.List;
 
 /**
@@ -91,7 +91,7 @@ final class FailedLoans {
 
     private void store(LoanHolder holder, Loan loan, int tag, Cause cause, Retries retries, boolean repeatable) {
         QueuedMessage entry = loan.entry();
-        String member = context.memory().hasFormat(FormatVersion.DEAD_LETTER_OWNERS) ? holder.clientId() : "";
+        String member = context.memory().hasFormat(ReplayedFormat.DEAD_LETTER_OWNERS) ? holder.clientId() : "";
         GroupDeadLetter letter =
                 new GroupDeadLetter(tag, cause, member, entry.held().message());
         loan.state = State.TRANSFERRING;

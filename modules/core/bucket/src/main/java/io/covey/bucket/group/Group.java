@@ -11,6 +11,7 @@ import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.SharedStrategy;
 import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueueEncoder;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
@@ -188,7 +189,7 @@ final class Group implements GroupHome {
     /** Returns whether the backlog has reached the threshold for spreading, which large messages do by their size. */
     boolean hasBacklog() {
         long messages = queue.waiting().messages();
-        if (spreadAfter <= GroupLayout.SPREAD_AFTER || !context.memory().hasFormat(FormatVersion.SPREAD_BY_SIZE)) {
+        if (spreadAfter <= GroupLayout.SPREAD_AFTER || !context.memory().hasFormat(ReplayedFormat.SPREAD_BY_SIZE)) {
             return messages >= spreadAfter;
         }
         // In one queue, a stalled member's messages fill the lookahead and then block the keys of all other members.

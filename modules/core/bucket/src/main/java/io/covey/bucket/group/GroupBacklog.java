@@ -5,7 +5,6 @@ import io.covey.bucket.memory.QueueObserver;
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.DropReport;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.GroupSize;
 import io.covey.bucket.model.QueueLimits;
@@ -16,6 +15,7 @@ import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueuedMessage;
 import io.covey.bucket.queue.SpillIndex;
 import io.covey.bucket.queue.SpillableQueue;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.Message;
 import io.covey.protocol.topic.Namespace;
 import java.util.BitSet;
@@ -333,7 +333,7 @@ public final class GroupBacklog implements SpillableQueue {
     /** Returns the charged entry that replaces a loan's entry, so that its outcome says that a member may have it. */
     QueuedMessage markSent(QueuedMessage lent) {
         Message message = lent.held().message();
-        if (!message.isTracked() || message.wasSent() || !memoryAccount.hasFormat(FormatVersion.COMPLETE_OUTCOMES)) {
+        if (!message.isTracked() || message.wasSent() || !memoryAccount.hasFormat(ReplayedFormat.COMPLETE_OUTCOMES)) {
             return lent;
         }
         QueuedMessage marked = new QueuedMessage(

@@ -3,7 +3,6 @@ package io.covey.bucket.group;
 import io.covey.bucket.command.LoanTag;
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.BucketLimits;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.GroupSize;
 import io.covey.bucket.model.QueueEntry;
@@ -15,6 +14,7 @@ import io.covey.bucket.queue.EntryRing;
 import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueueEncoder;
 import io.covey.bucket.queue.QueuedMessage;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Message;
@@ -166,7 +166,7 @@ final class GroupQueue implements GroupBacklog.Owner {
 
     /** Returns whether messages that only overdue members accept are set aside, instead of delaying later ones. */
     boolean setsAsideForOverdue() {
-        return context.memory().hasFormat(FormatVersion.OVERDUE_LOANS);
+        return context.memory().hasFormat(ReplayedFormat.OVERDUE_LOANS);
     }
 
     /** Returns whether a rejected message must keep its place among those of its key. */
@@ -384,7 +384,7 @@ final class GroupQueue implements GroupBacklog.Owner {
                 || waiting.backlog().isEmpty()
                 || waiting.backlog().oldestPublishedAtMillis() > dueMillis
                 || !loans.holders.hasCapacity()
-                || !context.memory().hasFormat(FormatVersion.NAMED_WAITS)) {
+                || !context.memory().hasFormat(ReplayedFormat.NAMED_WAITS)) {
             return;
         }
         waitsReportedAtMillis = nowMillis;
@@ -411,9 +411,7 @@ final class GroupQueue implements GroupBacklog.Owner {
         ByteWriter out = snapshot.out();
         policy.write(out);
         others.write(out);
-        if (snapshot.format() >= FormatVersion.DECLARED_GROUPS) {
-            GroupDeclaration.write(declaration, out);
-        }
+        GroupDeclaration.write(declaration, out);
         out.bool(open).bool(reviewing).bool(selective).bool(setAside != null);
         backlogs().forEach(backlog -> backlog.backlog().write(snapshot));
         loans.holders.write(snapshot);
@@ -423,7 +421,7 @@ final class GroupQueue implements GroupBacklog.Owner {
         ByteReader in = snapshot.in();
         policy = SharedPolicy.read(in);
         others = GroupSize.read(in);
-        declaration = snapshot.format() >= FormatVersion.DECLARED_GROUPS ? GroupDeclaration.read(in) : null;
+        declaration = snapshot.format() >= ReplayedFormat.DECLARED_GROUPS ? GroupDeclaration.read(in) : null;
         open = in.bool();
         reviewing = in.bool();
         selective = in.bool();

@@ -11,11 +11,11 @@ import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.deduplication.DeduplicationTable;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.RefCountedMessage;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.numbering.Issuer;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.tenant.DeferralFence;
 import io.covey.protocol.Message;
 import java.util.ArrayList;
@@ -114,7 +114,7 @@ public final class GroupQueueCommands {
         if (!queue.isHome()) {
             // [MQTT-4.6.0-6] An earlier connection would take later messages, and return them in front of its
             // successor's.
-            if (context.memory().hasFormat(FormatVersion.FENCED_ATTACHMENTS)
+            if (context.memory().hasFormat(ReplayedFormat.FENCED_ATTACHMENTS)
                     && queue.loans.holders.hasSuccessorOf(connection)) {
                 return EmptyResults.FENCED;
             }

@@ -160,8 +160,8 @@ public final class GroupTable {
         return current.isEmpty() ? GroupInspector.Totals.NONE : totals;
     }
 
-    public void writeSnapshot(QueueEncoder snapshot, int format) {
-        legacy.writeSnapshot(snapshot, format, () -> GroupSections.write(current, snapshot));
+    public void writeSnapshot(QueueEncoder snapshot) {
+        legacy.writeSnapshot(snapshot, () -> GroupSections.write(current, snapshot));
     }
 
     public void readSnapshot(QueueDecoder snapshot) {

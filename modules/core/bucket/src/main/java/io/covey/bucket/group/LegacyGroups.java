@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bucket's only access to the groups of format version 8. A cluster has none shortly after it reaches version 9, and
- * all methods then do nothing.
+ * A bucket's only access to the groups of format version 8. Only data of Covey 0.1 has them, and the first Ticks
+ * after its upgrade convert them. All methods then do nothing.
  */
 public interface LegacyGroups {
     /** Applies a command for a group of format version 8. Returns null if the command is for another group. */
@@ -41,8 +41,8 @@ public interface LegacyGroups {
 
     void tick(long nowMillis);
 
-    /** Writes these groups around the section of the other groups, which a snapshot of format version 8 lacks. */
-    void writeSnapshot(QueueEncoder snapshot, int format, Runnable otherGroups);
+    /** Writes these groups around the section of the other groups. */
+    void writeSnapshot(QueueEncoder snapshot, Runnable otherGroups);
 
     void readSnapshot(QueueDecoder snapshot, Runnable otherGroups);
 

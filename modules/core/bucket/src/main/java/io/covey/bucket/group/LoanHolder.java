@@ -3,10 +3,10 @@ package io.covey.bucket.group;
 import io.covey.bucket.command.GroupCommand;
 import io.covey.bucket.command.LoanReport;
 import io.covey.bucket.model.DeliveryWait;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueueEncoder;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
@@ -205,9 +205,7 @@ final class LoanHolder {
                 .varLong(received);
         out.varLong(completed).varLong(closedAtMillis).varLong(packetBytesMax).varLong(rejectedBelow);
         ListCodec.write(List.copyOf(denied), ByteWriter::string, out);
-        if (snapshot.format() >= FormatVersion.STALLED_CONSUMERS) {
-            out.varLong(progressAtMillis);
-        }
+        out.varLong(progressAtMillis);
         out.varInt(loans.size());
         loans.forEach(loan -> loan.write(snapshot));
     }
@@ -226,7 +224,7 @@ final class LoanHolder {
         holder.rejectedBelow = in.varLong();
         List<String> topics = ListCodec.read(in, ByteReader::string);
         holder.denied = topics.isEmpty() ? Set.of() : new LinkedHashSet<>(topics);
-        holder.progressAtMillis = snapshot.format() >= FormatVersion.STALLED_CONSUMERS ? in.varLong() : 0;
+        holder.progressAtMillis = snapshot.format() >= ReplayedFormat.STALLED_CONSUMERS ? in.varLong() : 0;
         for (int i = ListCodec.count(in); i > 0; i--) {
             holder.loans.add(Loan.read(snapshot));
             holder.returning |= holder.loans.getLast().state == Loan.State.RETURNED;

@@ -9,12 +9,12 @@ import io.covey.bucket.group.Loan.State;
 import io.covey.bucket.memory.DeliveryAccount;
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.DropReport;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.SharedStrategy;
 import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueuedMessage;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.Message;
 import io.covey.routing.ShardAddress;
 import java.util.Arrays;
@@ -96,7 +96,7 @@ final class QueueLoans {
             return true;
         }
         // Only the member's shard knows whether it has a message of another part.
-        if (!holder.throttleReported && context.memory().hasFormat(FormatVersion.OVERDUE_LOANS)) {
+        if (!holder.throttleReported && context.memory().hasFormat(ReplayedFormat.OVERDUE_LOANS)) {
             holder.throttleReported = true;
             context.grants().remind(holder, LoanGrant.THROTTLED);
         }

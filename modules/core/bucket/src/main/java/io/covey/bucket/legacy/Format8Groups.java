@@ -10,7 +10,6 @@ import io.covey.bucket.group.GroupHome;
 import io.covey.bucket.group.Groups;
 import io.covey.bucket.group.LegacyGroups;
 import io.covey.bucket.memory.MemoryAccount;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.PartitionCountChange;
 import io.covey.bucket.model.Partitions;
 import io.covey.bucket.outbox.Outbox;
@@ -18,6 +17,7 @@ import io.covey.bucket.queue.FragmentSection;
 import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueueEncoder;
 import io.covey.bucket.queue.SpillIndex;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.session.RouteCounts;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -163,18 +163,16 @@ public final class Format8Groups implements LegacyGroups {
     }
 
     @Override
-    public void writeSnapshot(QueueEncoder snapshot, int format, Runnable otherGroups) {
+    public void writeSnapshot(QueueEncoder snapshot, Runnable otherGroups) {
         GroupSnapshot.write(groups.groups(), snapshot);
-        if (format >= FormatVersion.GROUP_LOANS) {
-            otherGroups.run();
-            snapshot.out().varInt(conversionTicks);
-        }
+        otherGroups.run();
+        snapshot.out().varInt(conversionTicks);
     }
 
     @Override
     public void readSnapshot(QueueDecoder snapshot, Runnable otherGroups) {
         GroupSnapshot.read(groups, snapshot);
-        if (snapshot.format() >= FormatVersion.GROUP_LOANS) {
+        if (snapshot.format() >= ReplayedFormat.GROUP_LOANS) {
             otherGroups.run();
             conversionTicks = snapshot.in().varInt();
         }

@@ -1,6 +1,7 @@
 /**
- * Owns the Shared Subscription groups of format version 8, behind {@code LegacyGroups}. They must behave exactly as in
- * Covey 0.1, whose logs and replicas they share, until they are converted to the groups of {@code bucket.group}.
+ * Owns the Shared Subscription groups of format version 8, behind {@code LegacyGroups}. Only the recovery and
+ * restore of data of Covey 0.1 need them. They must replay its log exactly, and are converted to the groups of
+ * {@code bucket.group} as soon as the messages that they have assigned are settled.
  */
 @NullMarked
 package io.covey.bucket.legacy;

@@ -9,6 +9,7 @@ import io.covey.bucket.model.MemoryShare;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SessionKind;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Message;
@@ -27,7 +28,7 @@ public final class MemoryAccount {
     /** The heap size of a run's descriptor. The size of a session or group includes that of its first run. */
     public static final int RUN_BYTES = 160;
 
-    /** What each spilled queue and each run counts before {@link FormatVersion#SLICED_SPILLS}. */
+    /** What each spilled queue and each run counts before {@link ReplayedFormat#SLICED_SPILLS}. */
     private static final int FORMER_DESCRIPTOR_BYTES = 256;
 
     /** Eviction frees at least 1/32 of the bucket, so that the next messages do not each trigger another scan. */
@@ -100,14 +101,14 @@ public final class MemoryAccount {
     }
 
     private long descriptorBytes() {
-        return format >= FormatVersion.SLICED_SPILLS
+        return format >= ReplayedFormat.SLICED_SPILLS
                 ? RUN_BYTES * (spilledRuns - spilledQueues)
                 : FORMER_DESCRIPTOR_BYTES * (spilledRuns + spilledQueues);
     }
 
     /** Returns whether such a session holds dead letters of a bridge, and all replicas know to keep them. */
     public boolean protectsDeadLetters(SessionKind kind) {
-        return kind == SessionKind.BRIDGE_DEAD_LETTERS && format >= FormatVersion.PROTECTED_DEAD_LETTERS;
+        return kind == SessionKind.BRIDGE_DEAD_LETTERS && format >= ReplayedFormat.PROTECTED_DEAD_LETTERS;
     }
 
     /** Sets the observer for message tracing, or null for none. */
@@ -143,7 +144,7 @@ public final class MemoryAccount {
      * retry a will or a delayed message, so only memory limits those.
      */
     public boolean isAtReceiptLimit() {
-        return outcomes.isFull() && !(fromOutbox && hasFormat(FormatVersion.COMPLETE_OUTCOMES));
+        return outcomes.isFull() && !(fromOutbox && hasFormat(ReplayedFormat.COMPLETE_OUTCOMES));
     }
 
     /** Sets whether the current command queues a delivery receipt. */
@@ -153,7 +154,7 @@ public final class MemoryAccount {
 
     /** Returns whether the current message is a delivery receipt, which full queues take too. */
     public boolean exceedsQueueLimits() {
-        return appendsReceipt && hasFormat(FormatVersion.RECEIPT_READERS);
+        return appendsReceipt && hasFormat(ReplayedFormat.RECEIPT_READERS);
     }
 
     /** Returns whether a full queue may reject the current message. A tenant must not stall the receipts of others. */
@@ -195,7 +196,7 @@ public final class MemoryAccount {
      * fit.
      */
     public @Nullable QuotaReason checkSessionQuota(long added) {
-        if (added == 0 && hasFormat(FormatVersion.MEMORY_ACCOUNT)) {
+        if (added == 0 && hasFormat(ReplayedFormat.MEMORY_ACCOUNT)) {
             return null; // a resumed session may always subscribe again
         }
         if (pressure == MemoryPressure.NOTHING) {
@@ -218,7 +219,7 @@ public final class MemoryAccount {
      * @param total what the whole bucket has of this item
      */
     public boolean isSmallTenant(String name, TenantLedger.Item item, long total) {
-        if (!Namespace.isScoped(name) || !hasFormat(FormatVersion.FAIR_TENANTS)) {
+        if (!Namespace.isScoped(name) || !hasFormat(ReplayedFormat.FAIR_TENANTS)) {
             return false;
         }
         long holders = tenants.all(item).filter(size -> size > 0).count();
@@ -425,8 +426,8 @@ public final class MemoryAccount {
         return format >= version;
     }
 
-    /** Returns whether the current batch is applied at {@link FormatVersion#GROUP_LOANS} or later. */
+    /** Returns whether the current batch is applied at {@link ReplayedFormat#GROUP_LOANS} or later. */
     public boolean lendsGroupMessages() {
-        return format >= FormatVersion.GROUP_LOANS;
+        return format >= ReplayedFormat.GROUP_LOANS;
     }
 }

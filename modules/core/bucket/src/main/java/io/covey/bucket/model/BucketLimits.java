@@ -118,15 +118,6 @@ public record BucketLimits(
         return subscriptions == audienceMin ? this : new Builder(this).build(exhaustedShares, subscriptions);
     }
 
-    /** Returns these limits without the shares that a {@link FormatVersion} does not have. */
-    public BucketLimits withSharesAt(int format) {
-        if (format >= FormatVersion.MEMORY_ACCOUNT) {
-            return this;
-        }
-        return withExhaustedShares(
-                format < FormatVersion.MEMORY_SHARES ? 0 : exhaustedShares & ~MemoryShare.SESSIONS.bit());
-    }
-
     /** Returns whether a share may grow. A small addition, such as a device's first subscriptions, is rejected last. */
     public boolean admits(MemoryShare share, boolean small) {
         return small ? exhaustedShares != MemoryShare.ALL_BITS : !isExhausted(share);

@@ -135,7 +135,7 @@ public record DropReport(String receiver, Cause cause, long limit, String topic,
                 case NODE -> REJECTED_BY_NODE;
                 case TENANT -> REJECTED_BY_TENANT;
                 case STORAGE -> REJECTED_BY_STORAGE;
-                case DELAYED_MESSAGES, UPGRADE -> DELAYED_REJECTED;
+                case DELAYED_MESSAGES, RETIRED -> DELAYED_REJECTED;
                 case RETAINED_MESSAGES, RETAINED_BYTES -> REJECTED_BY_RETAINED;
             };
         }

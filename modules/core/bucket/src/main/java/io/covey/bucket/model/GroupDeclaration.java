@@ -1,12 +1,13 @@
 package io.covey.bucket.model;
 
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of a Shared Subscription group that exists without members. Requires {@link
- * FormatVersion#DECLARED_GROUPS}.
+ * ReplayedFormat#DECLARED_GROUPS}.
  *
  * @param name the operator's name for the group
  * @param limits apply to the sum of the group's queues
@@ -29,7 +30,7 @@ public record GroupDeclaration(
      * @param ackTimeoutMillis how long a member may take for one message, or 0 for no limit
      * @param deliveriesMax the number of failed deliveries that makes a message a dead letter, or 0 for no limit
      * @param deadLetterBytesMax the size limit of the group's dead letters
-     * @param delayMillis how long the first retry waits. Above 0, it requires {@link FormatVersion#ATTRIBUTED_FAILURES}
+     * @param delayMillis how long the first retry waits. Above 0, it requires {@link ReplayedFormat#ATTRIBUTED_FAILURES}
      * @param delayMillisMax the limit of the delay, which doubles with each further failure
      */
     public record Retries(
@@ -72,18 +73,6 @@ public record GroupDeclaration(
                     ? new Retries(timeoutMillis, deliveries, in.varLong())
                     : new Retries(timeoutMillis, deliveries & ~WITH_DELAY, in.varLong(), in.varInt(), in.varInt());
         }
-    }
-
-    /** Returns this declaration as format version 12 can store it. */
-    public GroupDeclaration withoutRetryDelay() {
-        return retries == null
-                ? this
-                : new GroupDeclaration(
-                        name,
-                        policy,
-                        limits,
-                        overflow,
-                        new Retries(retries.ackTimeoutMillis, retries.deliveriesMax, retries.deadLetterBytesMax));
     }
 
     /** Returns the bucket's limits with those of this group in place of the queue limits. */

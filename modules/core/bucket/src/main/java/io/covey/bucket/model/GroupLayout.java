@@ -20,11 +20,6 @@ public record GroupLayout(SharedStrategy strategy, long generation) {
     /** The default of {@code mqtt.shared.spread-after}. With it, an ordered group spreads at a backlog of 500. */
     public static final int DEFAULT_SPREAD_AFTER = 10_000;
 
-    /** Returns the threshold to send to a bucket. Earlier format versions have no lower one for ordered groups. */
-    public static int spreadAfter(int configured, boolean spreadsBySize) {
-        return configured == DEFAULT_SPREAD_AFTER && !spreadsBySize ? SPREAD_AFTER : configured;
-    }
-
     /** Returns the part that queues a message, 1 to {@link #PARTS}. */
     public int part(String publisher, String topic) {
         return partOfSlot(strategy.queueSlot(publisher, topic));

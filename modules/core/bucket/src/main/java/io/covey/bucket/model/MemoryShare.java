@@ -1,5 +1,7 @@
 package io.covey.bucket.model;
 
+import io.covey.bucket.replay.ReplayedFormat;
+
 /**
  * The kinds of stored data that neither spill nor are evicted. A full node stops their growth before it rejects ordinary
  * messages. The ordinals are serialized, so do not reorder the constants.
@@ -9,7 +11,7 @@ public enum MemoryShare {
     DELAYED,
     /** What a session has beyond {@link #SESSION_SUBSCRIPTION_BYTES}, and a bucket beyond {@link #BUCKET_GROUPS}. */
     SUBSCRIPTIONS,
-    /** Sessions, and everything else that is not a queued message. Requires {@link FormatVersion#MEMORY_ACCOUNT}. */
+    /** Sessions, and everything else that is not a queued message. Requires {@link ReplayedFormat#MEMORY_ACCOUNT}. */
     SESSIONS;
 
     /** So that a client that leaks subscriptions does not keep devices from subscribing. */

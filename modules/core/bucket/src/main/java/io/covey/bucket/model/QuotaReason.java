@@ -25,8 +25,8 @@ public enum QuotaReason {
     STORAGE,
     /** The publisher's bucket has reached its limit for the number or the size of delayed messages. */
     DELAYED_MESSAGES,
-    /** A member runs a release without delayed publish or delivery receipts. No bucket gets the publish. */
-    UPGRADE,
+    /** Unused. It keeps the ordinals of the later constants. */
+    RETIRED,
     /** The tenant of the topic has reached a quota. */
     TENANT,
     /** The message needs a delivery receipt, and too many earlier ones wait for their consumers. */

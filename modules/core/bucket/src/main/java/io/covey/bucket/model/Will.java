@@ -1,5 +1,6 @@
 package io.covey.bucket.model;
 
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Message;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param message the message to publish when the connection ends without a normal DISCONNECT
  * @param delaySeconds Will Delay Interval; the will is published earlier if the session ends before [MQTT-3.1.3-9]
  * @param expirySeconds Message Expiry Interval, which begins when the will is published, or -1
- * @param sender null if the client connected before {@link FormatVersion#WILL_SENDERS}
+ * @param sender null if the client connected before {@link ReplayedFormat#WILL_SENDERS}
  */
 public record Will(Message message, long delaySeconds, long expirySeconds, @Nullable Sender sender) {
     /** A flag in the encoded Will Delay Interval, which has 32 bits. */

@@ -6,8 +6,8 @@ import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.DropReport;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.Will;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
@@ -57,7 +57,7 @@ public final class Outbox {
      */
     private static final int PAGE_ENTRIES_MAX = 128;
 
-    /** Replaces {@link #PAGE_ENTRIES_MAX} before {@link FormatVersion#SLICED_DEPARTURES}. */
+    /** Replaces {@link #PAGE_ENTRIES_MAX} before {@link ReplayedFormat#SLICED_DEPARTURES}. */
     private static final int UNSLICED_PAGE_ENTRIES_MAX = 1_024;
 
     private static final int PAGE_BYTES_MAX = 1 << 20;
@@ -114,7 +114,7 @@ public final class Outbox {
         // A client's first pending will takes over its session's memory, so the bucket's size bounds those. Only a
         // client that reconnects faster than its wills are published adds more.
         boolean first = !wills.containsKey(clientId);
-        if (!memoryAccount.hasFormat(FormatVersion.WILL_BACKLOGS)) {
+        if (!memoryAccount.hasFormat(ReplayedFormat.WILL_BACKLOGS)) {
             add(effect);
         } else if (first || willCount - wills.size() < ENTRIES_MAX) {
             long number = addBounded(effect);
@@ -148,7 +148,7 @@ public final class Outbox {
 
     /** Adds an effect. Returns its number, or 0 when it was dropped because the outbox is full. */
     public long add(OutboxEffect effect) {
-        int exempt = memoryAccount.hasFormat(FormatVersion.WILL_BACKLOGS) ? willCount : 0;
+        int exempt = memoryAccount.hasFormat(ReplayedFormat.WILL_BACKLOGS) ? willCount : 0;
         if (entries.size() - exempt >= ENTRIES_MAX) {
             dropped++;
             if (effect instanceof OutboxEffect.ReturnToGroup back) {
@@ -319,8 +319,9 @@ public final class Outbox {
         List<OutboxEntry> page = new ArrayList<>();
         long bytes = 0;
         int examined = 0;
-        int examinedMax =
-                memoryAccount.hasFormat(FormatVersion.SLICED_DEPARTURES) ? PAGE_ENTRIES_MAX : UNSLICED_PAGE_ENTRIES_MAX;
+        int examinedMax = memoryAccount.hasFormat(ReplayedFormat.SLICED_DEPARTURES)
+                ? PAGE_ENTRIES_MAX
+                : UNSLICED_PAGE_ENTRIES_MAX;
         for (Map.Entry<Long, OutboxEffect> entry :
                 entries.tailMap(read.after(), false).entrySet()) {
             if (entry.getValue() instanceof OutboxEffect.PublishWill will

@@ -7,10 +7,10 @@ import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.QueueObserver;
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.BucketLimits;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.queue.QueuedMessage;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.session.AudienceMembership;
 import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionState;
@@ -70,7 +70,7 @@ final class Broadcast {
     static boolean isNeeded(SubscriptionIndex index, MemoryAccount memoryAccount) {
         return !index.audiences().isEmpty()
                 || (index.offline().size() >= memoryAccount.limits().audienceMin()
-                        && memoryAccount.hasFormat(FormatVersion.BROADCAST_LOGS));
+                        && memoryAccount.hasFormat(ReplayedFormat.BROADCAST_LOGS));
     }
 
     /** Decides which sessions get the message through a log, and leaves the others in {@code matched}, the index's last match. */
@@ -105,7 +105,7 @@ final class Broadcast {
             targets.keySet().removeIf(audience -> audience.size() == 0);
             matchAgain();
         }
-        if (!index.offline().isEmpty() && memoryAccount.hasFormat(FormatVersion.STABLE_AUDIENCES)) {
+        if (!index.offline().isEmpty() && memoryAccount.hasFormat(ReplayedFormat.STABLE_AUDIENCES)) {
             matched.removeIf(this::isMember);
         }
     }
@@ -144,7 +144,7 @@ final class Broadcast {
 
     /** Returns whether a member's subscriptions outside its audience change nothing in how it gets the message. */
     private boolean getsSameEntries(DurableState member) {
-        if (!memoryAccount.hasFormat(FormatVersion.STABLE_AUDIENCES)) {
+        if (!memoryAccount.hasFormat(ReplayedFormat.STABLE_AUDIENCES)) {
             return false;
         }
         List<QueuedMessage> own = entriesFor(member.subscriptions());

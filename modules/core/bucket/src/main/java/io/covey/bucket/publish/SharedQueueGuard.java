@@ -6,10 +6,10 @@ import io.covey.bucket.group.GroupHome;
 import io.covey.bucket.group.GroupTable;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.BucketLimits;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.queue.SpillableQueue;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.session.DurableState;
 import io.covey.bucket.tenant.DeferralFence;
 import io.covey.bucket.tenant.TenantSizes;
@@ -32,7 +32,7 @@ final class SharedQueueGuard {
     }
 
     boolean rejects(Command.Append append, List<DurableState> sessions, List<GroupHome> shared) {
-        if (memoryAccount.tenants().shared().isEmpty() || !memoryAccount.hasFormat(FormatVersion.FAIR_TENANTS)) {
+        if (memoryAccount.tenants().shared().isEmpty() || !memoryAccount.hasFormat(ReplayedFormat.FAIR_TENANTS)) {
             return false;
         }
         boolean above = false;

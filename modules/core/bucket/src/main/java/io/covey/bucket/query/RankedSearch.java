@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /**
  * Runs an operator's listings on one bucket, each in one piece. Each counts its matches and keeps only the first ones.
- * A query that scans runs as one unbounded slice; nodes send it here only before {@code FormatVersion.SLICED_QUERIES}.
+ * A query that scans runs as one unbounded slice, so nodes send it to {@link SlicedSearch} instead.
  */
 public final class RankedSearch {
     private final SessionTable sessions;

@@ -2,8 +2,8 @@ package io.covey.bucket.queue;
 
 import io.covey.bucket.chunk.RunFront;
 import io.covey.bucket.memory.MemoryAccount;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueName;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.ListCodec;
 import io.covey.protocol.topic.Namespace;
 import java.util.ArrayDeque;
@@ -295,7 +295,7 @@ public final class Backlog {
             QueuedMessage entry = Objects.requireNonNull(ring.at(i));
             bytes += entry.share() == null ? entry.memoryShare(memoryAccount) : 0;
         }
-        return bytes >= MemoryAccount.RUN_BYTES || !memoryAccount.hasFormat(FormatVersion.SLICED_SPILLS);
+        return bytes >= MemoryAccount.RUN_BYTES || !memoryAccount.hasFormat(ReplayedFormat.SLICED_SPILLS);
     }
 
     /** Writes the entries to disk, and releases their memory. */

@@ -5,7 +5,7 @@ import io.covey.bucket.chunk.Chunk;
 import io.covey.bucket.chunk.ChunkFormat;
 import io.covey.bucket.chunk.ChunkRange;
 import io.covey.bucket.chunk.RunId;
-import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ public final class ChunkWriter {
     public ChunkWriter(ReplicationStep step) {
         sharedRun = RunId.sharedOf(step.owner(), step.after());
         lastRun = sharedRun;
-        reportsUnconfirmed = step.format() >= FormatVersion.COMPLETE_OUTCOMES;
+        reportsUnconfirmed = step.format() >= ReplayedFormat.COMPLETE_OUTCOMES;
     }
 
     public SharedChunks shared() {

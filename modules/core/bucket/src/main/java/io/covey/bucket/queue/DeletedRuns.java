@@ -4,9 +4,9 @@ import io.covey.bucket.chunk.QueuePart;
 import io.covey.bucket.chunk.QueueRead;
 import io.covey.bucket.chunk.RunId;
 import io.covey.bucket.memory.MemoryAccount;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.QueueName;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.tenant.TenantSizes;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -80,7 +80,7 @@ public final class DeletedRuns {
                     0,
                     TenantSizes.NONE,
                     true,
-                    memoryAccount.hasFormat(FormatVersion.COMPLETE_OUTCOMES)));
+                    memoryAccount.hasFormat(ReplayedFormat.COMPLETE_OUTCOMES)));
             left -= run.messages();
             if (left <= 0 || reads.size() == READS_MAX) {
                 break;

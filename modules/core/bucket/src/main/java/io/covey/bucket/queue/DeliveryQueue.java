@@ -6,12 +6,12 @@ import io.covey.bucket.memory.QueueObserver;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.DropReport;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.event.DeliveryOutcome;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.Namespace;
@@ -110,7 +110,7 @@ public final class DeliveryQueue implements SpillableQueue {
     public void limitTo(QueueLimits limits) {
         if (!sessionLimits.equals(limits)) {
             sessionLimits = limits;
-            boolean hasSent = inFlight() > 0 && memoryAccount.hasFormat(FormatVersion.COMPLETE_OUTCOMES);
+            boolean hasSent = inFlight() > 0 && memoryAccount.hasFormat(ReplayedFormat.COMPLETE_OUTCOMES);
             earliestExpiryMillis = waiting.isEmpty() && !hasSent ? Message.NEVER : 0;
         }
     }
@@ -267,7 +267,7 @@ public final class DeliveryQueue implements SpillableQueue {
     public void dispatchWaiting(int window, long nowMillis, List<QueueEntry> out) {
         if (waiting.hasBroadcasts()
                 && memoryAccount.limits().queueOverflow() == QueueOverflow.DROP_OLDEST
-                && memoryAccount.hasFormat(FormatVersion.DROPS_BEFORE_DISPATCH)) {
+                && memoryAccount.hasFormat(ReplayedFormat.DROPS_BEFORE_DISPATCH)) {
             dropOldestExcess(memoryAccount.limits()); // another session's load may have brought them into memory
         }
         waiting.requestRead();
@@ -430,7 +430,7 @@ public final class DeliveryQueue implements SpillableQueue {
             outcomes.reportSentIfOverdue(entry, nowMillis);
             trackSent(entry);
         });
-        return memoryAccount.hasFormat(FormatVersion.COMPLETE_OUTCOMES) ? scanned + inFlight() : scanned;
+        return memoryAccount.hasFormat(ReplayedFormat.COMPLETE_OUTCOMES) ? scanned + inFlight() : scanned;
     }
 
     private void trackSent(QueuedMessage entry) {
@@ -515,7 +515,7 @@ public final class DeliveryQueue implements SpillableQueue {
 
     /** A sink's positions are its sequences, so its queue skips none. */
     private int usedPacketIds() {
-        return memoryAccount.hasFormat(FormatVersion.SKIPPED_PACKET_IDS) && !sessionLimits.equals(QueueLimits.SINK)
+        return memoryAccount.hasFormat(ReplayedFormat.SKIPPED_PACKET_IDS) && !sessionLimits.equals(QueueLimits.SINK)
                 ? inFlight()
                 : dispatched.span();
     }

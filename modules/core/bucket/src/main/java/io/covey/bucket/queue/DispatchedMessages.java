@@ -1,8 +1,8 @@
 package io.covey.bucket.queue;
 
 import io.covey.bucket.memory.DeliveryAccount;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.ListCodec;
 import io.covey.protocol.QoS;
 import java.util.LinkedHashMap;
@@ -284,13 +284,11 @@ final class DispatchedMessages {
     }
 
     void writeEntries(QueueEncoder snapshot) {
-        if (snapshot.format() >= FormatVersion.PARKED_MESSAGES) {
-            snapshot.out().varLong(count == 0 ? 0 : progressAtMillis).bool(hasParkedQos2);
-            snapshot.out().varInt(stragglers.size());
-            for (Straggler each : stragglers.values()) {
-                snapshot.out().varLong(each.sequence);
-                snapshot.entry(each.entry);
-            }
+        snapshot.out().varLong(count == 0 ? 0 : progressAtMillis).bool(hasParkedQos2);
+        snapshot.out().varInt(stragglers.size());
+        for (Straggler each : stragglers.values()) {
+            snapshot.out().varLong(each.sequence);
+            snapshot.entry(each.entry);
         }
         snapshot.out().varInt(ring.size());
         for (int i = 0; i < ring.size(); i++) {
@@ -299,7 +297,7 @@ final class DispatchedMessages {
     }
 
     void readEntries(QueueDecoder snapshot) {
-        if (snapshot.format() >= FormatVersion.PARKED_MESSAGES) {
+        if (snapshot.format() >= ReplayedFormat.PARKED_MESSAGES) {
             progressAtMillis = snapshot.in().varLong();
             hasParkedQos2 = snapshot.in().bool();
             for (int i = ListCodec.count(snapshot.in()); i > 0; i--) {

@@ -2,6 +2,7 @@ package io.covey.bucket.queue;
 
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
@@ -33,7 +34,7 @@ public final class QueueDecoder {
     /** Returns a decoder for the output of {@link QueueEncoder#forDormant}. */
     public static QueueDecoder forDormant(byte[] bytes, List<RefCountedMessage> referenced) {
         QueueDecoder decoder =
-                new QueueDecoder(new ByteReader(bytes), FormatVersion.DORMANT_SESSIONS, RefCountedMessage::accounted);
+                new QueueDecoder(new ByteReader(bytes), FormatVersion.OLDEST, RefCountedMessage::accounted);
         decoder.messages = referenced;
         decoder.dormant = true;
         return decoder;
@@ -73,7 +74,7 @@ public final class QueueDecoder {
             return null;
         }
         int sendState = (flags & 128) != 0 ? in.varInt() : 0;
-        long order = format >= FormatVersion.BROADCAST_LOGS ? in.varLong() : 0;
+        long order = format >= ReplayedFormat.BROADCAST_LOGS ? in.varLong() : 0;
         SharedSubscriptionState share = (flags & 32) != 0 ? shares.get(in.varInt()) : null;
         int[] ids = ListCodec.readInts(in);
         RefCountedMessage held = (flags & 1) == 0 ? holder.apply(Message.read(in)) : readIndexed();

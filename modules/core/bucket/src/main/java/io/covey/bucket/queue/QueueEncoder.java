@@ -37,7 +37,7 @@ public final class QueueEncoder {
 
     /** Returns an encoder for one dormant session, which adds shared and large messages to a list. */
     public static QueueEncoder forDormant(ByteWriter out, long timeMillis, List<RefCountedMessage> referenced) {
-        QueueEncoder encoder = new QueueEncoder(out, READ_PASS, timeMillis, FormatVersion.DORMANT_SESSIONS);
+        QueueEncoder encoder = new QueueEncoder(out, READ_PASS, timeMillis, FormatVersion.OLDEST);
         encoder.referenced = referenced;
         return encoder;
     }
@@ -75,9 +75,7 @@ public final class QueueEncoder {
         if (withPacketId) {
             out.varInt(entry.sendState()); // 0 for a placeholder
         }
-        if (format >= FormatVersion.BROADCAST_LOGS) {
-            out.varLong(entry.order());
-        }
+        out.varLong(entry.order());
         if (share != null) {
             out.varInt(share.snapshotIndex());
         }
@@ -95,8 +93,7 @@ public final class QueueEncoder {
     /** Returns whether no other entry can reference the message. At QoS 0, the flags could be those of a null entry. */
     private boolean isInline(QueuedMessage entry) {
         RefCountedMessage held = entry.held();
-        return format >= FormatVersion.DORMANT_SESSIONS
-                && entry.qos() != QoS.AT_MOST_ONCE
+        return entry.qos() != QoS.AT_MOST_ONCE
                 && held.references() == 1
                 && held.sizeBytes() <= INLINE_BYTES_MAX
                 && (referenced == null || held.snapshotIndex(READ_PASS) < 0);

@@ -2,9 +2,9 @@ package io.covey.bucket.queue;
 
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.DropReport;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.bucket.model.event.TrackedMessage;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.Message;
 
 /**
@@ -34,7 +34,7 @@ public final class QueueOutcomes {
             return;
         }
         boolean mayHaveArrived = (sent || entry.parkedPacketId() != 0 || message.wasSent())
-                && memoryAccount.hasFormat(FormatVersion.COMPLETE_OUTCOMES);
+                && memoryAccount.hasFormat(ReplayedFormat.COMPLETE_OUTCOMES);
         SharedSubscriptionState share = entry.share();
         DeliveryOutcome outcome = new DeliveryOutcome(
                 TrackedMessage.of(message).withSent(mayHaveArrived), share == null ? "" : share.filter(), reason);
@@ -43,7 +43,7 @@ public final class QueueOutcomes {
 
     /** Returns when a dispatched or parked entry ends as unconfirmed, or {@link Message#NEVER}. */
     long dueMillis(QueuedMessage sent) {
-        return memoryAccount.hasFormat(FormatVersion.COMPLETE_OUTCOMES) ? sent.unconfirmedAtMillis() : Message.NEVER;
+        return memoryAccount.hasFormat(ReplayedFormat.COMPLETE_OUTCOMES) ? sent.unconfirmedAtMillis() : Message.NEVER;
     }
 
     /** Ends a waiting entry as unconfirmed if it is parked and overdue. */

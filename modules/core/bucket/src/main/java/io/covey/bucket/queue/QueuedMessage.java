@@ -3,8 +3,8 @@ package io.covey.bucket.queue;
 import io.covey.bucket.chunk.SpilledEntry;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.RefCountedMessage;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
@@ -161,7 +161,7 @@ public final class QueuedMessage {
      * that are too small to spill cannot hold a large message together [spillable backlogs].
      */
     public long memoryShare(MemoryAccount memoryAccount) {
-        boolean counts = held.references() == 1 || memoryAccount.hasFormat(FormatVersion.PAYLOAD_SHARES);
+        boolean counts = held.references() == 1 || memoryAccount.hasFormat(ReplayedFormat.PAYLOAD_SHARES);
         return (long) ownBytes() + (counts ? held.sizeBytes() / held.references() : 0);
     }
 

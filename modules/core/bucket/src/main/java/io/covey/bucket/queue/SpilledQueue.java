@@ -3,8 +3,8 @@ package io.covey.bucket.queue;
 import io.covey.bucket.chunk.QueuePart;
 import io.covey.bucket.chunk.QueueRead;
 import io.covey.bucket.memory.MemoryAccount;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueName;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.slot.UnorderedList;
 import io.covey.bucket.tenant.TenantSizes;
 import io.covey.protocol.ListCodec;
@@ -145,7 +145,7 @@ public final class SpilledQueue extends UnorderedList.Element {
         }
         spillIndex.append(runs.get(index), entries, writer, chunkBytes);
         messages += entries.size();
-        if (!Namespace.isOfTenant(name.name()) && memoryAccount.hasFormat(FormatVersion.FAIR_TENANTS)) {
+        if (!Namespace.isOfTenant(name.name()) && memoryAccount.hasFormat(ReplayedFormat.FAIR_TENANTS)) {
             TenantSizes added = new TenantSizes();
             entries.forEach(
                     entry -> added.add(Namespace.tenantOf(entry.held().message().topic()), 1, entry.queueBytes()));
@@ -222,9 +222,7 @@ public final class SpilledQueue extends UnorderedList.Element {
 
     void write(QueueEncoder snapshot) {
         ListCodec.write(runs, (out, run) -> run.write(out), snapshot.out());
-        if (snapshot.format() >= FormatVersion.BROADCAST_LOGS) {
-            snapshot.out().varLong(frontOrder);
-        }
+        snapshot.out().varLong(frontOrder);
         if (retained == null) {
             snapshot.out().varInt(0);
         } else {
@@ -246,7 +244,7 @@ public final class SpilledQueue extends UnorderedList.Element {
             runs.forEach(run -> countTenants(run.tenants(), 1));
         }
         runs.forEach(run -> messages += run.messages());
-        frontOrder = snapshot.format() >= FormatVersion.BROADCAST_LOGS
+        frontOrder = snapshot.format() >= ReplayedFormat.BROADCAST_LOGS
                 ? snapshot.in().varLong()
                 : 0;
         int watchedTopics = ListCodec.count(snapshot.in());

@@ -13,12 +13,12 @@ import io.covey.bucket.memory.TenantLedger;
 import io.covey.bucket.model.AdminRecords;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.DropReason;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.MemoryShare;
 import io.covey.bucket.model.Partitions;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.RetainedKind;
 import io.covey.bucket.queue.FragmentSection;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.session.RouteCounts;
 import io.covey.bucket.tenant.FairShare;
 import io.covey.protocol.ByteReader;
@@ -93,13 +93,13 @@ public final class RetainedStore {
         }
         // An update that has expired in flight still ends the old value [MQTT-3.3.2-5].
         boolean stores = message.payload().length > 0
-                && !(message.isExpired(nowMillis) && memoryAccount.hasFormat(FormatVersion.RETAINED_UPDATES));
+                && !(message.isExpired(nowMillis) && memoryAccount.hasFormat(ReplayedFormat.RETAINED_UPDATES));
         long added = stores ? value.bytes() - (present == null ? 0 : present.bytes()) : 0;
         QuotaReason quotaReason = added > 0 ? quotaReason(retain, present == null, added) : null;
         if (retain.atQuota() && added > 0 && (present == null || message.sizeBytes() > UPDATE_GROWTH_BYTES_MAX)) {
             quotaReason = QuotaReason.TENANT; // a small status message can still be replaced
         }
-        if (origin != null && memoryAccount.hasFormat(FormatVersion.ORDERED_REPUBLISHING)) {
+        if (origin != null && memoryAccount.hasFormat(ReplayedFormat.ORDERED_REPUBLISHING)) {
             // The retry of a rejected message would replace the later values of its batch [message ordering].
             QuotaReason inOrder = origins.rejectInOrder(origin, quotaReason, nowMillis);
             quotaReason = quotaReason == null && inOrder != null ? QuotaReason.RETAINED_MESSAGES : quotaReason;
@@ -182,7 +182,7 @@ public final class RetainedStore {
         boolean smallGrowth = !newTopic && added <= UPDATE_GROWTH_BYTES_MAX;
         boolean overShare = !limits.admits(MemoryShare.RETAINED, smallGrowth)
                 && !memoryAccount.admitsStored(MemoryShare.RETAINED, topic, added, bytes - admin.bytes());
-        boolean preferred = smallGrowth && memoryAccount.hasFormat(FormatVersion.RETAINED_UPDATES);
+        boolean preferred = smallGrowth && memoryAccount.hasFormat(ReplayedFormat.RETAINED_UPDATES);
         long reserve = preferred ? limits.retainedBytesMax() / UPDATE_RESERVE_DIVISOR : 0;
         if (overShare || FairShare.charged(bytes + added, small) - reserve > limits.retainedBytesMax()) {
             return QuotaReason.RETAINED_BYTES;
@@ -365,7 +365,7 @@ public final class RetainedStore {
 
     /** Returns how much less than {@link #bytes} this replica takes, because it keeps messages encoded. */
     public long savedBytes() {
-        return memoryAccount.hasFormat(FormatVersion.DORMANT_SESSIONS) ? index.savedBytes() : 0;
+        return memoryAccount.hasFormat(ReplayedFormat.DORMANT_SESSIONS) ? index.savedBytes() : 0;
     }
 
     /** Returns the store's version, which increases with each change. */

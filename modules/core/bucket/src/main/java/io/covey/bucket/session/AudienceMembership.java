@@ -4,9 +4,9 @@ import io.covey.bucket.broadcast.Audience;
 import io.covey.bucket.broadcast.Audiences;
 import io.covey.bucket.broadcast.BroadcastReader;
 import io.covey.bucket.memory.MemoryAccount;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueueEncoder;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.Message;
 import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.TopicFilters;
@@ -62,7 +62,7 @@ public final class AudienceMembership {
 
     /** Adds an offline session to the audiences of its popular filters. Returns whether anything has changed. */
     public boolean join(DurableState session, long nowMillis) {
-        if (!memoryAccount.hasFormat(FormatVersion.BROADCAST_LOGS)
+        if (!memoryAccount.hasFormat(ReplayedFormat.BROADCAST_LOGS)
                 || session.session().owner() != null
                 || !session.mayPark()
                 || session.queue().backlog().isPinned(nowMillis)) {
@@ -104,7 +104,7 @@ public final class AudienceMembership {
 
     /** Such audiences need no limit, because each takes a popular filter. */
     private boolean isFirstOfItsFilter(Audience.Key key) {
-        return memoryAccount.hasFormat(FormatVersion.STABLE_AUDIENCES)
+        return memoryAccount.hasFormat(ReplayedFormat.STABLE_AUDIENCES)
                 && key.subscriptions().stream().anyMatch(each -> !index.hasAudience(each.filter()));
     }
 
@@ -155,7 +155,7 @@ public final class AudienceMembership {
                     sweep(sessions.wake(slot).durable(), nowMillis);
                 }
                 if (memoryAccount.outcomes().broadcastOutcomes() >= SWEPT_OUTCOMES_MAX
-                        && memoryAccount.hasFormat(FormatVersion.BOUNDED_SWEEPS)) {
+                        && memoryAccount.hasFormat(ReplayedFormat.BOUNDED_SWEEPS)) {
                     sweptUpTo = sessions.incarnationAt(slot);
                     return;
                 }

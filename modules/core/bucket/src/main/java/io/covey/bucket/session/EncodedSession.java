@@ -1,11 +1,11 @@
 package io.covey.bucket.session;
 
 import io.covey.bucket.memory.RefCountedMessage;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.queue.Backlog;
 import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueueEncoder;
 import io.covey.bucket.queue.SpilledQueue;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import java.util.ArrayList;
@@ -43,11 +43,11 @@ final class EncodedSession {
     }
 
     /**
-     * Returns whether snapshots of this format can copy the bytes of a dormant session. A format that changes the layout
+     * Returns whether snapshots of this format contain the bytes of a dormant session. A format that changes the layout
      * of a session must change this method, and {@code forDormant} of the encoder and the decoder.
      */
     static boolean hasLayoutOf(int format) {
-        return format >= FormatVersion.DORMANT_SESSIONS;
+        return format >= ReplayedFormat.DORMANT_SESSIONS;
     }
 
     /** Returns an array or an instance of this class. */

@@ -43,18 +43,19 @@ public final class RouteCounts implements RouteFeed.Origin {
     /** Stops tracking changes until {@link #restoreVersion}, while a snapshot's subscriptions are added. */
     public void beginRestore() {
         restoring = true;
+        digest = null;
     }
 
     /** Restores the version from a snapshot. Call it after all the snapshot's subscriptions have been added. */
     public void restoreVersion(long restoredVersion) {
         version = restoredVersion;
+        digest = restoring ? digest : null; // a snapshot may have supplied it
         restoring = false;
-        digest = null;
         feed.clear();
         touched = new HashMap<>();
     }
 
-    /** Restores the result of {@link #digest}. Call it after {@link #restoreVersion}. */
+    /** Restores the result of {@link #digest}. Call it between {@link #beginRestore} and {@link #restoreVersion}. */
     public void restoreDigest(long restoredDigest) {
         digest = restoredDigest;
     }

@@ -15,6 +15,7 @@ import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.model.event.ClientEvent;
 import io.covey.bucket.outbox.Outbox;
 import io.covey.bucket.queue.DeliveryQueue;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.topic.EventKind;
 import io.covey.routing.Subscription;
 import java.util.ArrayList;
@@ -225,7 +226,7 @@ public final class SessionCommands {
             }
         }
         return new Result.Reconciled(
-                behind, fenced, memoryAccount.hasFormat(FormatVersion.NAMED_WAITS) ? waits(others) : List.of());
+                behind, fenced, memoryAccount.hasFormat(ReplayedFormat.NAMED_WAITS) ? waits(others) : List.of());
     }
 
     private List<Result.Reconciled.Waiting> waits(List<SessionState> candidates) {

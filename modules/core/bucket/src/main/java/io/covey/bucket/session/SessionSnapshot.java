@@ -5,7 +5,6 @@ import io.covey.bucket.broadcast.Audiences;
 import io.covey.bucket.broadcast.BroadcastReader;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.memory.MemoryAccount;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.Will;
 import io.covey.bucket.model.event.ClientDetails;
@@ -13,6 +12,7 @@ import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueueEncoder;
 import io.covey.bucket.queue.SharedSubscriptionState;
 import io.covey.bucket.queue.SpillIndex;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
@@ -44,15 +44,13 @@ public final class SessionSnapshot {
     }
 
     public static void write(SessionTable sessions, QueueEncoder snapshot) {
-        if (snapshot.format() >= FormatVersion.BROADCAST_LOGS) {
-            sessions.membership().writeSnapshot(snapshot);
-        }
+        sessions.membership().writeSnapshot(snapshot);
         snapshot.out().varLong(sessions.lastEpoch()).varInt(sessions.size());
         sessions.store().write(snapshot);
     }
 
     public static void read(SessionTable sessions, QueueDecoder snapshot, long timeMillis) {
-        if (snapshot.format() >= FormatVersion.BROADCAST_LOGS) {
+        if (snapshot.format() >= ReplayedFormat.BROADCAST_LOGS) {
             sessions.membership().readSnapshot(snapshot);
         }
         sessions.skipEpochsTo(snapshot.in().varLong());
@@ -144,9 +142,7 @@ public final class SessionSnapshot {
         ListCodec.write(durable.receipts().list(), ResultCodec::writeReceipt, out);
         writeShares(durable, out);
         durable.queue().write(snapshot);
-        if (snapshot.format() >= FormatVersion.BROADCAST_LOGS) {
-            BroadcastReader.write(durable.queue(), out);
-        }
+        BroadcastReader.write(durable.queue(), out);
     }
 
     private static void writeShares(DurableState durable, ByteWriter out) {
@@ -223,7 +219,7 @@ public final class SessionSnapshot {
         durable.restore(readReceipts(in));
         snapshot.setShares(readShares(durable, in));
         durable.queue().read(snapshot);
-        if (snapshot.format() >= FormatVersion.BROADCAST_LOGS) {
+        if (snapshot.format() >= ReplayedFormat.BROADCAST_LOGS) {
             SessionState session = durable.session();
             long offlineSinceMillis = session.owner() == null ? session.disconnectedAtMillis() : Message.NEVER;
             BroadcastReader.read(audiences, durable.queue(), offlineSinceMillis, snapshot);

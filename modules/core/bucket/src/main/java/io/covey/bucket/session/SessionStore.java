@@ -2,9 +2,9 @@ package io.covey.bucket.session;
 
 import io.covey.bucket.broadcast.Audiences;
 import io.covey.bucket.memory.MemoryAccount;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.queue.QueueEncoder;
 import io.covey.bucket.queue.SpillIndex;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.slot.SlotTable;
 import io.covey.routing.Subscription;
 import java.util.ArrayDeque;
@@ -101,7 +101,7 @@ public final class SessionStore {
 
     /** Returns whether a session from a snapshot is added as a dormant one. */
     boolean startsDormant(DurableState durable, long nowMillis) {
-        return memoryAccount.hasFormat(FormatVersion.DORMANT_SESSIONS)
+        return memoryAccount.hasFormat(ReplayedFormat.DORMANT_SESSIONS)
                 && idleItems + durable.subscriptionCount() >= memoryAccount.decodedMax()
                 && EncodedSession.canHold(durable, nowMillis);
     }
@@ -236,7 +236,7 @@ public final class SessionStore {
         if (session.owner() == null
                 && session.idleItems == 0
                 && durable != null
-                && memoryAccount.hasFormat(FormatVersion.DORMANT_SESSIONS)) {
+                && memoryAccount.hasFormat(ReplayedFormat.DORMANT_SESSIONS)) {
             session.idleItems = 1 + durable.subscriptionCount();
             idleItems += session.idleItems;
             idle.add(session);
@@ -260,7 +260,7 @@ public final class SessionStore {
     /** Writes all sessions, oldest first. */
     void write(QueueEncoder snapshot) {
         byAge.after(0).forEach(slot -> {
-            if (slots.get(slot) instanceof byte[] bytes && EncodedSession.hasLayoutOf(snapshot.format())) {
+            if (slots.get(slot) instanceof byte[] bytes) {
                 snapshot.out().raw(bytes);
             } else {
                 SessionSnapshot.writeSession(peek(slot), snapshot);

@@ -21,6 +21,7 @@ import io.covey.bucket.model.event.ClientEvent;
 import io.covey.bucket.outbox.Outbox;
 import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.queue.SpillIndex;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.tenant.FairShare;
 import io.covey.protocol.Message;
 import io.covey.protocol.topic.EventKind;
@@ -361,7 +362,7 @@ public final class SessionTable {
         DurableState durable = session.durable();
         if (durable != null && sessions.contains(session)) {
             SharedMessageReturn.returnUnsent(durable, outbox, memoryAccount.lendsGroupMessages());
-            if (memoryAccount.hasFormat(FormatVersion.PARKED_MESSAGES) && durable.mayPark()) {
+            if (memoryAccount.hasFormat(ReplayedFormat.PARKED_MESSAGES) && durable.mayPark()) {
                 durable.queue().park();
             }
             membership.join(durable, session.disconnectedAtMillis());
@@ -410,7 +411,7 @@ public final class SessionTable {
     public void finishDue(long nowMillis, int sessionsMax, int entriesMax) {
         int entries = 0;
         for (int i = 0; i < sessionsMax && entries < entriesMax; i++) {
-            SessionState first = schedule.nextDue(nowMillis, memoryAccount.hasFormat(FormatVersion.WILLS_FIRST));
+            SessionState first = schedule.nextDue(nowMillis, memoryAccount.hasFormat(ReplayedFormat.WILLS_FIRST));
             if (first == null) {
                 return;
             }

@@ -16,7 +16,6 @@ import io.covey.bucket.group.GroupTable;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.DropReport;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QueueOverflow;
@@ -28,6 +27,7 @@ import io.covey.bucket.queue.SharedChunks;
 import io.covey.bucket.queue.SpillIndex;
 import io.covey.bucket.queue.SpillableQueue;
 import io.covey.bucket.queue.SpilledQueue;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.session.DormantIndex;
 import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionState;
@@ -170,7 +170,7 @@ public final class QueueSpiller {
     private int addSlice(List<Candidate> candidates) {
         SessionStore store = sessions.store();
         long addedEntries = (memoryAccount.spillableBytes() - spillableBeforeBatch) / QueueEntry.ownBytes(0);
-        long queuesMax = memoryAccount.hasFormat(FormatVersion.SLICED_SPILLS)
+        long queuesMax = memoryAccount.hasFormat(ReplayedFormat.SLICED_SPILLS)
                 ? Math.max(SLICE_QUEUES, addedEntries)
                 : store.size();
         int[] slice = IntStream.concat(

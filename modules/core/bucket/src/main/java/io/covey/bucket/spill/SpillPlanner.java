@@ -8,7 +8,6 @@ import io.covey.bucket.group.GroupBacklog;
 import io.covey.bucket.group.GroupTable;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.BucketLimits;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QueueOverflow;
@@ -20,6 +19,7 @@ import io.covey.bucket.queue.SpillIndex;
 import io.covey.bucket.queue.SpillableQueue;
 import io.covey.bucket.queue.SpilledQueue;
 import io.covey.bucket.queue.SpilledRun;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.session.DormantIndex;
 import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionState;
@@ -171,7 +171,7 @@ public final class SpillPlanner {
 
     /** Returns whether one {@code Spill} may move only a part of the queues. */
     public boolean spillsInSlices() {
-        return sessions.size() > QueueSpiller.SLICE_QUEUES && memoryAccount.hasFormat(FormatVersion.SLICED_SPILLS);
+        return sessions.size() > QueueSpiller.SLICE_QUEUES && memoryAccount.hasFormat(ReplayedFormat.SLICED_SPILLS);
     }
 
     /** Returns the number of messages on disk. A message counts once for each queue or broadcast log. */
@@ -494,7 +494,7 @@ public final class SpillPlanner {
                 timeMillis.getAsLong(),
                 run.tenants().copy(),
                 run.isTracked(),
-                memoryAccount.hasFormat(FormatVersion.COMPLETE_OUTCOMES));
+                memoryAccount.hasFormat(ReplayedFormat.COMPLETE_OUTCOMES));
     }
 
     private long offlineSince(SpilledQueue queue) {

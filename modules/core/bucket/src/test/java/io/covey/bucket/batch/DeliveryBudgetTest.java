@@ -10,7 +10,6 @@ import io.covey.bucket.command.GroupCommand;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.SharedPolicy;
@@ -132,21 +131,6 @@ class DeliveryBudgetTest {
         assertThat(bucket.owner.deliveryBytes()).isPositive().isEqualTo(used);
         bucket.open("c", true, 0);
         assertThat(bucket.owner.deliveryBytes()).isZero();
-    }
-
-    @Test
-    void theBudgetAppliesOnlyFromItsFormatVersion() {
-        bucket.format = FormatVersion.BACKLOG_BUDGETS - 1;
-        bucket.delivery = new DeliveryBudget(BUDGET, BUDGET);
-        subscribe("c", "t");
-
-        bucket.publish("t", "first");
-        bucket.publish("t", "second");
-        assertThat(bucket.owner.isDeliveryThrottled()).isFalse();
-
-        bucket.format = FormatVersion.BACKLOG_BUDGETS;
-        bucket.publish("t", "third");
-        assertThat(bucket.owner.isDeliveryThrottled()).isTrue();
     }
 
     @Test

@@ -11,8 +11,8 @@ import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.DropReport;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueOverflow;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.spill.SpillPlanner;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
@@ -312,12 +312,11 @@ class BroadcastLogTest {
 
     @Test
     void anUpgradedFleetJoinsItsAudienceInSlicesAndKeepsItsOrder() {
-        bucket.format = FormatVersion.BROADCAST_LOGS - 1;
+        bucket.format = ReplayedFormat.BROADCAST_LOGS - 1;
         fleet(5_000);
         queues.publishAndSpill(2);
         bucket.restart();
 
-        bucket.format = FormatVersion.BROADCAST_LOGS;
         bucket.tick();
         assertThat(queues.publishUntil(Message.NEVER).logged()).isBetween(2_000, 4_000);
         bucket.batch(new Command.Tick(), new Command.Tick());

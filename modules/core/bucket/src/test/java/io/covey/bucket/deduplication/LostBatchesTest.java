@@ -47,17 +47,8 @@ class LostBatchesTest {
 
     @ParameterizedTest
     @EnumSource
-    void theEarlierStateItselfReusesIdsInEarlierFormats(Loss loss) {
-        source.format = FormatVersion.TIMED_NUMBERS - 1;
-        resume(loseBatches(loss));
-
-        assertThat(publish(loss)).isFalse();
-    }
-
-    @ParameterizedTest
-    @EnumSource
     void newMessagesAreNoDuplicates(Loss loss) {
-        for (int format : new int[] {FormatVersion.OUTBOX_MOVES - 1, FormatVersion.NEWEST}) {
+        for (int format : new int[] {FormatVersion.OLDEST, FormatVersion.NEWEST}) {
             source.format = format;
             resume(loseBatches(loss).copyAfterLoss(source.nowMillis));
 
@@ -69,16 +60,6 @@ class LostBatchesTest {
     @EnumSource
     void aRestartNeedsNoCopy(Loss loss) {
         resume(loseBatches(loss));
-
-        assertThat(publish(loss)).isTrue();
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void aRestartSkipsTheNumbersOfAnEarlierFormat(Loss loss) {
-        source.format = FormatVersion.TIMED_NUMBERS - 1;
-        resume(loseBatches(loss));
-        source.format = FormatVersion.TIMED_NUMBERS;
 
         assertThat(publish(loss)).isTrue();
     }
@@ -233,24 +214,6 @@ class LostBatchesTest {
         assertThat(source.backup.digest()).isEqualTo(digest);
         assertThat(copy.version()).isEqualTo(source.backup.version());
         assertThat(copy.replicaVersion()).isNotEqualTo(source.backup.replicaVersion());
-    }
-
-    @Test
-    void dormantSessionsSkipNumbersToo() {
-        source.format = FormatVersion.TIMED_NUMBERS - 1;
-        int sessions = 500; // more than a replica keeps decoded
-        for (int i = 0; i < sessions; i++) {
-            source.closeQuietly("c" + i, source.openQuietly("c" + i, 600).epoch());
-        }
-
-        resume(source.owner.copyAfterLoss(source.nowMillis));
-
-        assertThat(source.owner.savedBytes()).isPositive();
-        for (String clientId : new String[] {"c0", "c" + (sessions - 1)}) {
-            long epoch = source.openQuietly(clientId, 600).epoch();
-            Result.Qos2Received received = source.run(new Command.ReceiveQos2(clientId, epoch, 1));
-            assertThat(received.number()).isGreaterThan(source.nowMillis);
-        }
     }
 
     /** Publishes a few messages, and returns the state that is left of the source. */

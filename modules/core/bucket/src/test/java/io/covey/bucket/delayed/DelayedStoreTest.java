@@ -14,9 +14,9 @@ import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.DelayedMessage;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.outbox.Outbox;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import java.util.List;
@@ -136,7 +136,7 @@ class DelayedStoreTest {
 
     @Test
     void theNumberAndTheSizeOfMessagesAreLimited() {
-        bucket.format = FormatVersion.MEMORY_ACCOUNT - 1; // later, the owner limits the size
+        bucket.format = ReplayedFormat.MEMORY_ACCOUNT - 1; // later, the owner limits the size
         Result full = new Result.QuotaExceeded(QuotaReason.DELAYED_MESSAGES);
         Message half = bucket.message("t", "x".repeat((int) (bucket.limits.bucketBytesMax() / 2)), QoS.AT_LEAST_ONCE);
         assertThat(bucket.<Result>runQuietly(store("p", half, 1, null))).isEqualTo(full);

@@ -12,10 +12,10 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionSelection;
 import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.model.BucketLimits;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.QoS;
 import java.util.List;
 import java.util.Map;
@@ -97,7 +97,7 @@ class SessionUpkeepTest {
 
     @Test
     void whatMayHaveBeenSentIsNotDroppedToMakeRoom() {
-        bucket.format = FormatVersion.PARKED_MESSAGES - 1; // ParkedMessagesTest covers later versions
+        bucket.format = ReplayedFormat.PARKED_MESSAGES - 1; // ParkedMessagesTest covers later versions
         long epoch = bucket.open("c", false, NEVER_EXPIRES, 1, null).epoch(); // with a window of three
         bucket.subscribe("c", epoch, "a", QoS.EXACTLY_ONCE);
         for (String text : List.of("one", "two", "three", "four")) {

@@ -17,8 +17,8 @@ import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.model.BucketLimits;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueOverflow;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
@@ -64,7 +64,7 @@ class SharedGroupModelTest {
             this.limits = limits;
             commands = new RandomCommands(seed);
             model = new ModelGroups(limits);
-            bucket = new Bucket(limits);
+            bucket = TestBucket.startingAt(ReplayedFormat.FIRST, 9, limits);
         }
 
         private void play() {
@@ -78,13 +78,10 @@ class SharedGroupModelTest {
                     batch.add(command);
                     expected.add(model.apply(command));
                 }
-                if (random(50) == 0) {
-                    bucket = TestBucket.copy(bucket, limits);
-                }
                 BatchOutcome.Applied applied = (BatchOutcome.Applied) bucket.apply(
                         new Batch(new ShardAddress(1, 0), i, now, batch),
                         new ApplyContext(9, ApplyContext.STANDALONE_TERM, true, node -> true, now)
-                                .withFormat(FormatVersion.GROUP_LOANS - 1));
+                                .withFormat(ReplayedFormat.GROUP_LOANS - 1));
                 check(applied.result(), expected, "seed %d, batch %d: %s".formatted(seed, i, batch));
             }
         }

@@ -8,7 +8,6 @@ import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
-import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.SharedPolicy;
 import io.covey.bucket.model.SharedStrategy;
 import io.covey.protocol.QoS;
@@ -106,7 +105,9 @@ class SharedRoundsTest {
             open.addAll(bucket.lastResult.outbox());
             if (random.nextInt(10) == 0) {
                 bucket.advanceSeconds(2);
-                bucket.backup = TestBucket.copy(bucket.backup, BucketLimits.DEFAULT);
+            }
+            if (step == 350) {
+                bucket.restart(); // the upgrade writes the groups with their rounds
             }
         }
         for (String clientId : List.of("m0", "m1", "m2")) {

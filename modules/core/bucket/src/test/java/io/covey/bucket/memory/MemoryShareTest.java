@@ -7,7 +7,6 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.model.BucketLimits;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.MemoryShare;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.protocol.Message;
@@ -71,14 +70,6 @@ class MemoryShareTest {
     }
 
     @Test
-    void aHeldFormatVersionHasNoShares() {
-        bucket.format = FormatVersion.MEMORY_SHARES - 1;
-        exhaust(MemoryShare.RETAINED);
-
-        assertThat(retain("new", "x")).isNull();
-    }
-
-    @Test
     void onlyNewPersistentSessionsAreRejected() {
         bucket.connect("established");
         exhaust(MemoryShare.SESSIONS);
@@ -86,14 +77,6 @@ class MemoryShareTest {
         assertThat(open("abandoned", 60)).isEqualTo(new Result.QuotaExceeded(QuotaReason.NODE));
         assertThat(open("established", 60)).isInstanceOf(Result.SessionOpened.class);
         assertThat(open("transient", 0)).isInstanceOf(Result.SessionOpened.class);
-    }
-
-    @Test
-    void anEarlierFormatVersionAcceptsNewSessions() {
-        bucket.format = FormatVersion.MEMORY_ACCOUNT - 1;
-        exhaust(MemoryShare.SESSIONS);
-
-        assertThat(open("new", 60)).isInstanceOf(Result.SessionOpened.class);
     }
 
     @Test

@@ -8,8 +8,8 @@ import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.BucketLimits;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.Will;
+import io.covey.bucket.replay.ReplayedFormat;
 import java.util.List;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
@@ -45,7 +45,7 @@ class OutboxTest {
 
     @Test
     void aBucketAtFormat9DropsTheSameWillsAsAnOlderRelease() {
-        account.setFormat(FormatVersion.WILL_BACKLOGS - 1);
+        account.setFormat(ReplayedFormat.WILL_BACKLOGS - 1);
         publish(Outbox.ENTRIES_MAX + 5, i -> "c" + i);
 
         assertThat(outbox.dropped()).isEqualTo(5);

@@ -9,9 +9,9 @@ import io.covey.bucket.command.Command.StoreRetained.OnRejection;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.BucketLimits;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.MemoryShare;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import java.util.List;
@@ -94,7 +94,7 @@ class RetainedUpdatesTest {
     @ParameterizedTest
     @EnumSource(names = {"RETAINED_BYTES", "BUCKET", "NODE"})
     void format13HasNoReserveForUpdates(Limit limit) {
-        bucket.format = FormatVersion.RETAINED_UPDATES - 1;
+        bucket.format = ReplayedFormat.RETAINED_UPDATES - 1;
         fill(limit);
 
         assertThat(store("switch", "OFF", OnRejection.KEEP_OLD, null).refused()).isEqualTo(limit.reason);
@@ -138,13 +138,5 @@ class RetainedUpdatesTest {
         assertThat(store("switch", LARGE, OnRejection.DELETE_OLD, origin).deletedOld())
                 .isFalse();
         assertThat(values()).containsExactly("later");
-    }
-
-    @Test
-    void aCommandThatMayDeleteRaisesTheFormatOfItsBucket() {
-        bucket.format = FormatVersion.RETAINED_UPDATES - 1;
-        store("switch", "ON", OnRejection.DELETE_OLD, null);
-
-        assertThat(bucket.backup.format()).isEqualTo(FormatVersion.RETAINED_UPDATES);
     }
 }

@@ -8,7 +8,6 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.AdminRecords;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.routing.RouteTable;
@@ -75,16 +74,5 @@ class ShapeRouteTest {
         assertThat(bucket.<Result.RetainedStored>run(retain("a", "v")).shapesVersion())
                 .isEqualTo(2);
         assertThat(bucket.batch(INDEX).routes().added()).containsExactly(PREFIX + "a");
-    }
-
-    @Test
-    void aBucketAtFormat9HasNoShapesUntilASenderAtFormat10RequestsThem() {
-        bucket.format = FormatVersion.RETAINED_SHAPES - 1;
-        bucket.batch(retain("a", "v"));
-        assertThat(routes()).isEmpty();
-
-        bucket.batch(INDEX);
-
-        assertThat(routes()).containsExactly(PREFIX + "a");
     }
 }

@@ -8,7 +8,7 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionSelection;
-import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.TopicFilters;
@@ -77,12 +77,12 @@ class DormantSessionsTest {
 
     @Test
     void aFleetBecomesDormantAfterAnUpgradeAndStaysSoAfterARestart() {
-        bucket.format = FormatVersion.DORMANT_SESSIONS - 1;
+        bucket.format = ReplayedFormat.DORMANT_SESSIONS - 1;
         prepareFleet();
         long decoded = bucket.owner.statistics().bytes();
         assertThat(bucket.owner.savedBytes()).isZero();
 
-        bucket.format = FormatVersion.DORMANT_SESSIONS;
+        bucket.format = ReplayedFormat.DORMANT_SESSIONS;
         bucket.tick();
         assertThat(bucket.owner.statistics().bytes()).isLessThan(decoded / 2);
         bucket.restart();

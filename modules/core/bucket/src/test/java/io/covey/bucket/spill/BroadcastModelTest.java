@@ -15,6 +15,7 @@ import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.routing.Subscription;
@@ -80,7 +81,7 @@ class BroadcastModelTest {
         }
 
         void play() {
-            bucket.format = FormatVersion.BROADCAST_LOGS - 1;
+            bucket.format = ReplayedFormat.BROADCAST_LOGS - 1;
             IntStream.range(0, 8).forEach(i -> devices.add(register("c" + i)));
             for (int i = 0; i < STEPS; i++) {
                 bucket.format = i < upgradeStep ? bucket.format : FormatVersion.NEWEST;
@@ -138,7 +139,7 @@ class BroadcastModelTest {
                 open(device);
             } else if (kind < 78 && mode != Mode.EXPIRING && device.sent == 0) {
                 readAndPurge(device);
-            } else if (kind < 86 && mode != Mode.EXPIRING && bucket.format >= FormatVersion.OUTBOX_MOVES) {
+            } else if (kind < 86 && mode != Mode.EXPIRING && bucket.format >= FormatVersion.OLDEST) {
                 move(device);
             }
         }

@@ -19,6 +19,7 @@ import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QueueOverflow;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
@@ -153,7 +154,7 @@ class SpillModelTest {
 
         void play() {
             both(new SharedCommand.Join(GROUP, "m", 1, 1, TestBucket.SHARD_A, false, QoS.EXACTLY_ONCE, 3, -1));
-            if (twin.format >= FormatVersion.GROUP_LOANS) {
+            if (twin.format >= ReplayedFormat.GROUP_LOANS) {
                 List.of(spilling, twin).forEach(bucket -> members.add(TestMember.join(bucket, GROUP, "m", 3)));
             }
             CLIENTS.forEach(this::open);

@@ -10,12 +10,12 @@ import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.DelayedMessage;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.MemoryShare;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.tenant.SharedBacklog;
 import io.covey.bucket.tenant.TenantSizes;
 import io.covey.protocol.Message;
@@ -105,12 +105,12 @@ class TenantSharesTest {
     @Test
     void anEarlierFormatStoresAndReportsNoCharges() {
         TestBucket bucket = new TestBucket();
-        bucket.format = FormatVersion.FAIR_TENANTS - 1;
+        bucket.format = ReplayedFormat.FAIR_TENANTS - 1;
         bucket.close("backend", backend(bucket));
         bucket.publish("$tenants/acme/t", "x");
         assertThat(charged(bucket, "backend")).isEqualTo(TenantSizes.NONE);
         bucket.spillAll(100);
-        bucket.format = FormatVersion.FAIR_TENANTS;
+        bucket.format = ReplayedFormat.FAIR_TENANTS;
         assertThat(charged(bucket, "backend")).isEqualTo(TenantSizes.NONE);
     }
 

@@ -162,7 +162,7 @@ public final class LentDeliveries {
 
     /** Returns whether a persistent session's messages below this sequence have been sent, as far as they have arrived. */
     public boolean hasSentBelow(long sequence) {
-        return session.firstWaitingSequence() >= sequence && session.legacy().isEmpty();
+        return session.firstWaitingSequence() >= sequence;
     }
 
     /** Returns whether the client has completed the session's messages in a range, as far as they have arrived. */

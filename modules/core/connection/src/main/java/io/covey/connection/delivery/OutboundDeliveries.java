@@ -132,13 +132,9 @@ public final class OutboundDeliveries {
         return persistent && waiting() > 0 ? waitingMessages().first().sequence() : Long.MAX_VALUE;
     }
 
-    public WaitingMessages waitingMessages() {
+    private WaitingMessages waitingMessages() {
         waiting = waiting == null ? new WaitingMessages(effects, settings) : waiting;
         return waiting;
-    }
-
-    public LegacyMessages legacy() {
-        return waiting == null ? LegacyMessages.NONE : waiting.legacy;
     }
 
     public int waiting() {
@@ -306,7 +302,7 @@ public final class OutboundDeliveries {
         }
         List<SharedDeliveryCallback> returned = shared.end();
         if (waiting != null) {
-            waiting.end(returned);
+            waiting.end();
         }
         int lost = persistent ? 0 : waiting() + window.unacknowledged() - returned.size();
         if (lost > 0) {
@@ -392,10 +388,7 @@ public final class OutboundDeliveries {
                 }
             }
             QueueEntry entry = entries.removeFirst();
-            SharedDeliveryCallback receipt = entries.legacy.take(entry);
-            if (receipt != null) {
-                sendShared(receipt, entry.delivery(), nowMillis);
-            } else if (entry.sequence() == WaitingMessages.NOT_NUMBERED) {
+            if (entry.sequence() == WaitingMessages.NOT_NUMBERED) {
                 sendNumbered(entry.delivery(), nowMillis);
             } else {
                 send(entry.sequence(), entry.delivery(), entry.dup(), nowMillis);
@@ -476,7 +469,6 @@ public final class OutboundDeliveries {
             if (tracked != null) {
                 tracked.complete(sequence, reason);
             }
-            legacy().acknowledged();
             shared.done(sequence, reason);
         } else if (tracked == null || reason.equals(DeliveryOutcome.ACKNOWLEDGED)) {
             effects.acknowledged(sequence);

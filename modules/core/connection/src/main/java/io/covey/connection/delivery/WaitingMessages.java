@@ -6,23 +6,15 @@ import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.event.TrackedMessage;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.connection.spi.ConnectionEffects;
-import io.covey.connection.spi.SharedDeliveryCallback;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
 import java.util.ArrayDeque;
-import java.util.Collections;
-import java.util.IdentityHashMap;
-import java.util.List;
-import java.util.Objects;
-import java.util.Set;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The messages that wait for space in a client's window. For a transient session this is its whole queue, so the queue
  * limits apply here. A persistent session's queue is bounded by its bucket.
  */
-public final class WaitingMessages {
+final class WaitingMessages {
     /** The placeholder sequence of a transient session's message, which is numbered only when it is sent. */
     static final long NOT_NUMBERED = -1;
 
@@ -35,21 +27,12 @@ public final class WaitingMessages {
     private long transientBytes;
     private long transientsAdded;
 
-    /** The entries that a group's bucket accounts for. Null before the first. */
-    private @Nullable Set<QueueEntry> uncharged;
-
     private boolean grown;
     private boolean ended;
-
-    LegacyMessages legacy = LegacyMessages.NONE;
 
     WaitingMessages(ConnectionEffects effects, SessionSettings settings) {
         this.effects = effects;
         this.settings = settings;
-    }
-
-    public void use(LegacyMessages messages) {
-        legacy = messages;
     }
 
     int size() {
@@ -83,29 +66,13 @@ public final class WaitingMessages {
     void offer(Delivery delivery) {
         if (!dropOldestToFit(delivery.message())) {
             reportFull(delivery.message());
-        } else if (add(delivery, true) == null) {
+        } else if (!effects.hold(delivery.message())) { // the limits of queues do not bound their sum
             reportDropped(DropReport.Cause.TRANSIENT_QUEUE_MEMORY, 0, delivery.message());
+        } else {
+            entries.add(new QueueEntry(NOT_NUMBERED, delivery, QueueEntry.State.HANDED, false));
+            transientsAdded++;
+            transientBytes += delivery.message().sizeBytes();
         }
-    }
-
-    /**
-     * Appends a message of a transient session, whatever the queue limits.
-     *
-     * @param charged whether the message needs memory of the shard: the limits of queues do not bound their sum
-     * @return null if the shard has no memory for it
-     */
-    public @Nullable QueueEntry add(Delivery delivery, boolean charged) {
-        QueueEntry entry = new QueueEntry(NOT_NUMBERED, delivery, QueueEntry.State.HANDED, false);
-        if (!charged) {
-            uncharged = uncharged == null ? Collections.newSetFromMap(new IdentityHashMap<>()) : uncharged;
-            uncharged.add(entry);
-        } else if (!effects.hold(delivery.message())) {
-            return null;
-        }
-        entries.add(entry);
-        transientsAdded++;
-        transientBytes += delivery.message().sizeBytes();
-        return entry;
     }
 
     QueueEntry removeFirst() {
@@ -121,36 +88,24 @@ public final class WaitingMessages {
         return entry;
     }
 
-    /** Removes the selected messages of a transient session. The test sees each entry once, in order. */
-    public void removeIf(Predicate<QueueEntry> test) {
-        entries.removeIf(entry -> {
-            boolean selected = test.test(entry);
-            if (selected) {
-                release(entry);
-            }
-            return selected;
-        });
-    }
-
     private void release(QueueEntry entry) {
         transientBytes -= entry.message().sizeBytes();
-        if (!ended && (uncharged == null || !uncharged.remove(entry))) {
+        if (!ended) {
             effects.releaseMemory(entry.message());
         }
     }
 
-    /** Releases the memory on disconnect, and adds the receipts of the messages that other members may receive. */
-    void end(List<SharedDeliveryCallback> returned) {
+    /** Releases the memory on disconnect. */
+    void end() {
         entries.stream().filter(entry -> entry.sequence() == NOT_NUMBERED).forEach(entry -> {
             release(entry);
             reportOutcome(entry.message(), DropReport.Cause.SESSION_CLOSED);
         });
         ended = true;
-        entries.stream().map(legacy::take).filter(Objects::nonNull).forEach(returned::add);
     }
 
     /** Returns whether a message is within the limits of a transient session's queue. */
-    public boolean fits(Message message) {
+    private boolean fits(Message message) {
         return size() < settings.queue().messagesMax()
                 && transientBytes + message.sizeBytes() <= settings.queue().bytesMax();
     }
@@ -159,7 +114,7 @@ public final class WaitingMessages {
         boolean mayDrop = settings.queue().overflow() == QueueOverflow.DROP_OLDEST
                 && message.sizeBytes() <= settings.queue().bytesMax();
         while (!fits(message)) {
-            if (!mayDrop || entries.isEmpty() || legacy.contains(first())) {
+            if (!mayDrop || entries.isEmpty()) {
                 return false;
             }
             reportFull(first().message());

@@ -74,13 +74,6 @@ public final class SparkplugMetrics {
                 .toList());
     }
 
-    /** Returns these declarations without the members of Templates, which format version 13 cannot store. */
-    public SparkplugMetrics withoutMembers() {
-        return of(byName.stream()
-                .map(each -> new Metric(each.name, each.alias, each.datatype, NONE))
-                .toList());
-    }
-
     /** Returns the declaration of a metric by its name or, if it has none, by its alias. */
     public @Nullable Metric find(@Nullable String name, @Nullable Long alias) {
         if (name != null && !name.isEmpty()) {

@@ -39,12 +39,12 @@ final class GroupOwnership {
 
     /** Returns what to append to the metadata of commits until the next heartbeat. */
     String signature() {
-        return store.clusterId().isEmpty() ? "" : " " + store.clusterId() + " " + System.currentTimeMillis();
+        return " " + store.clusterId() + " " + System.currentTimeMillis();
     }
 
     /** Returns whether the source may join. Otherwise it reports why not. */
     boolean mayJoin(RecordLog.Listener listener) {
-        boolean occupied = !store.clusterId().isEmpty() && isOccupied();
+        boolean occupied = isOccupied();
         boolean excluded = isExcluded();
         listener.stopped(
                 excluded

@@ -153,10 +153,6 @@ public final class KafkaLog implements RecordLog {
         connection.reloadCredentials();
         try (KafkaMetadata metadata = new KafkaMetadata(this, new CompletableFuture<>())) {
             Map<String, TopicDescription> found = metadata.describeTopics();
-            if (store.clusterId().isEmpty()) {
-                throw new IllegalArgumentException(
-                        "this requires format version 13; pause the source, and reset its offsets in Kafka");
-            }
             metadata.await(store.refresh());
             Collection<TopicPartition> partitions = new GroupOwnership(this, metadata, store, found).release(choice)
                     ? KafkaMetadata.partitionsOf(found)

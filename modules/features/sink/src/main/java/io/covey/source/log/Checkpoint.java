@@ -67,17 +67,14 @@ public record Checkpoint(long offset, String topicId, long generation, String ru
     /**
      * Returns the checkpoint for a reader with this rule. Another rule can give a number to another row, which
      * receivers would drop as a duplicate, so it starts a new generation. Commit that before publishing any record.
-     *
-     * @param records false while the format version allows nodes on 0.4, which would take the rule for another cluster
      */
-    public Checkpoint forRule(String current, boolean records, LongSupplier random) {
+    public Checkpoint forRule(String current, LongSupplier random) {
         boolean continues = rule.isEmpty() || rule.equals(current);
-        return new Checkpoint(offset, topicId, continues ? generation : random.getAsLong(), records ? current : "");
+        return new Checkpoint(offset, topicId, continues ? generation : random.getAsLong(), current);
     }
 
     /**
-     * Returns the metadata to commit with the offset. The rule shares a word with the cluster's id, so that a cluster
-     * on 0.4 still recognizes the commit as that of another cluster.
+     * Returns the metadata to commit with the offset. The rule shares a word with the cluster's id.
      *
      * @param signature a space, the cluster's id, a space and the time; or the empty string
      */

@@ -4,7 +4,6 @@ import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import io.covey.cluster.ClusterSettings;
 import io.covey.cluster.DaemonThreads;
-import io.covey.cluster.MemberAttributes;
 import io.covey.cluster.MemberNames;
 import io.covey.cluster.link.EventBusProbes;
 import io.covey.exclusion.DegradedNode;
@@ -166,11 +165,7 @@ public final class ExclusionMonitor {
         List<MemberList.Entry> entries = new ArrayList<>();
         for (Member member : members) {
             targets.computeIfAbsent(member.getUuid(), id -> new Target(member, new EnumMap<>(Route.class)));
-            entries.add(new MemberList.Entry(
-                    member.getUuid(),
-                    MemberNames.of(member),
-                    member.getAttribute(MemberAttributes.EXCLUSION) != null,
-                    !member.isLiteMember()));
+            entries.add(new MemberList.Entry(member.getUuid(), MemberNames.of(member), !member.isLiteMember()));
         }
         int size = memberVitals.clusterSize();
         return new MemberList(

@@ -3,8 +3,6 @@ package io.covey.cluster.recovery;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.IndeterminateOperationStateException;
 import io.covey.bucket.batch.ReplicaVersion;
-import io.covey.bucket.model.FormatVersion;
-import io.covey.cluster.ClusterFormat;
 import io.covey.cluster.ClusterStorage;
 import io.covey.cluster.membership.ReplicaInventory;
 import io.covey.cluster.replication.HazelcastBuckets;
@@ -65,9 +63,6 @@ final class LocalRecovery {
 
     /** Returns whether the owner and the backups now have this version. If not, the caller must send a copy. */
     boolean tryActivate(int partition, ReplicaVersion version) {
-        if (!members().stream().allMatch(member -> ClusterFormat.supports(member, FormatVersion.LOCAL_RECOVERY))) {
-            return false;
-        }
         // A backup cannot decline without a timeout, so the inventories are checked first.
         ReplicaInventory.Copy wanted = new ReplicaInventory.Copy(ReplicaInventory.Copy.SOUND, version.version());
         for (int index = 0; index <= host.backupCount(); index++) {

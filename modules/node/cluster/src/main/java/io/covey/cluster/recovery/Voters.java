@@ -3,7 +3,6 @@ package io.covey.cluster.recovery;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
-import io.covey.cluster.ClusterFormat;
 import io.covey.cluster.ClusterMaps;
 import io.covey.cluster.ClusterSettings;
 import io.covey.cluster.ClusterStorage;
@@ -25,9 +24,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Voters {
     private static final String PREFIX = "voter/";
-
-    /** Members of releases before this format version publish nothing, and always vote. */
-    private static final int FIRST_FORMAT = 9;
 
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.cluster.Voters");
 
@@ -67,7 +63,7 @@ final class Voters {
         List<String> voters = new ArrayList<>();
         int compared = 0;
         for (Member member : members) {
-            Object votes = ClusterFormat.supports(member, FIRST_FORMAT) ? marks.get(PREFIX + member.getUuid()) : true;
+            Object votes = marks.get(PREFIX + member.getUuid());
             compared += votes == null ? 0 : 1;
             if (Boolean.TRUE.equals(votes)) {
                 voters.add(member.getUuid().toString());

@@ -4,9 +4,7 @@ import com.hazelcast.cluster.Member;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.chunk.Chunk;
 import io.covey.bucket.chunk.ChunkRange;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.cluster.BucketHolder;
-import io.covey.cluster.ClusterFormat;
 import io.covey.cluster.DaemonThreads;
 import io.covey.cluster.MemberNames;
 import io.covey.cluster.placement.BalancedTable;
@@ -92,11 +90,6 @@ public final class ChunkExchange implements SpillHost {
 
     public void markServing() {
         servingSinceNanos = System.nanoTime();
-    }
-
-    /** Returns whether a member's release responds to {@link #report}. */
-    public static boolean reports(Member member) {
-        return ClusterFormat.supports(member, FormatVersion.BACKLOG_BUDGETS);
     }
 
     /** Queries a member's current capacity. Blocks. */

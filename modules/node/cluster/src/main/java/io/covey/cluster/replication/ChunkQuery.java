@@ -32,7 +32,7 @@ public final class ChunkQuery extends MemberQuery {
         HOLD,
         /** Responds with whether the member has a replica with all its chunks. */
         IS_COMPLETE,
-        /** Responds with an encoded {@link NodeReport}. Only for members that {@link ChunkExchange#reports}. */
+        /** Responds with an encoded {@link NodeReport}.  */
         REPORT
     }
 

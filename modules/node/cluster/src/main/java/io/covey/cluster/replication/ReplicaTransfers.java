@@ -6,7 +6,6 @@ import io.covey.bucket.batch.AppliedBatch;
 import io.covey.bucket.batch.Batch;
 import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.bucket.batch.ReplicationStep;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.cluster.BucketHolder;
 import io.covey.cluster.ReplicaCodec;
 import io.covey.cluster.ReplicaTail;
@@ -111,13 +110,8 @@ public final class ReplicaTransfers {
         return counts.get(kind.ordinal());
     }
 
-    private boolean isEnabled() {
-        return host.format().version() >= FormatVersion.BACKGROUND_COPIES;
-    }
-
     private boolean hasPosition(Bucket bucket) {
-        return isEnabled()
-                && bucket.distinctBytes() >= BucketHolder.LARGE_BYTES
+        return bucket.distinctBytes() >= BucketHolder.LARGE_BYTES
                 && bucket.largePayloadBytes() - bucket.duplicateBytes() <= payloadBytesMax;
     }
 
@@ -125,7 +119,7 @@ public final class ReplicaTransfers {
     void recordInTail(int partition, BucketHolder holder, Batch batch, ReplicationStep step) {
         PartitionLocator locator = host.locator();
         holder.setPartition(partition);
-        if (locator != null && holder.isLarge() && isEnabled()) {
+        if (locator != null && holder.isLarge()) {
             holder.tail().add(batch, step, locator.member().assignmentVersion(partition), budget);
         } else {
             holder.tail().clear();
@@ -160,7 +154,7 @@ public final class ReplicaTransfers {
 
     private SplicedBytes positionedForOneReceiver(Bucket bucket) {
         SplicedBytes snapshot = ReplicaCodec.positioned(bucket);
-        return host.format().version() >= FormatVersion.STREAMED_SNAPSHOTS ? streamed.offer(snapshot) : snapshot;
+        return streamed.offer(snapshot);
     }
 
     private static @Nullable SplicedBytes tail(int partition, BucketHolder holder, Bucket bucket, ReplicaVersion from) {
@@ -190,7 +184,7 @@ public final class ReplicaTransfers {
     /** Makes the destination of a planned migration prefetch the partition. The result completes when it is ready. */
     public CompletableFuture<?> prepare(GridMember here, int partition, Address destination, int replicaIndex) {
         // Hazelcast also migrates replica indexes beyond the backup count, which hold no bucket.
-        return isEnabled() && replicaIndex >= 0 && replicaIndex <= host.backupCount()
+        return replicaIndex >= 0 && replicaIndex <= host.backupCount()
                 ? here.invokeOnce(destination, new ReplicaQuery(ReplicaQuery.Kind.PREPARE, partition, null))
                 : CompletableFuture.completedFuture(NOTHING);
     }

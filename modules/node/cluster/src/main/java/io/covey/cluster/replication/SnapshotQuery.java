@@ -3,8 +3,6 @@ package io.covey.cluster.replication;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
-import io.covey.bucket.model.FormatVersion;
-import io.covey.cluster.ClusterFormat;
 import io.covey.cluster.MemberNames;
 import io.covey.cluster.TypeIds;
 import io.covey.grid.GridMember;
@@ -37,10 +35,6 @@ public final class SnapshotQuery extends MemberQuery {
 
     private static CompletableFuture<byte[]> send(GridMember here, Member member, SnapshotRequest request) {
         String node = "node " + MemberNames.of(member);
-        if (!ClusterFormat.supports(member, FormatVersion.BACKLOG_BUDGETS)) {
-            return CompletableFuture.failedFuture(new IOException(
-                    node + " runs a release that cannot make a consistent backup; finish the rolling upgrade"));
-        }
         return CompletableFuture.completedFuture(new SnapshotQuery(request))
                 // Only a stage of Hazelcast's own future unwraps a remote response; thenCompose reads the raw result.
                 .thenCompose(query ->

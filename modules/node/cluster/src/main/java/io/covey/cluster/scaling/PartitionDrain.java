@@ -7,7 +7,6 @@ import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.map.IMap;
 import io.covey.cluster.ClusterMaps;
 import io.covey.cluster.MemberAttributes;
-import io.covey.cluster.MemberNames;
 import io.covey.cluster.membership.AgreedSize;
 import io.covey.cluster.replication.ChunkExchange;
 import io.covey.cluster.replication.NodeReport;
@@ -159,10 +158,7 @@ public final class PartitionDrain {
             long leavingBytes = own.capacity().bytes();
             for (Member other :
                     leavingBytes == 0 ? List.<Member>of() : others(false).toList()) {
-                // A node with an older release is assumed to be like this one.
-                NodeReport report = ChunkExchange.reports(other)
-                        ? exchange.report(here, other)
-                        : new NodeReport(MemberNames.of(other), 0, own.capacity());
+                NodeReport report = exchange.report(here, other);
                 if (isStaying(other, admitted)) {
                     staying.add(report);
                 } else {

@@ -2,7 +2,6 @@ package io.covey.cluster.scaling;
 
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
-import io.covey.cluster.replication.ChunkExchange;
 import io.covey.cluster.replication.NodeReport;
 import io.covey.cluster.replication.PartitionHost;
 import io.covey.cluster.replication.ReplicaCheck;
@@ -144,11 +143,8 @@ public final class StopSafety {
         boolean complete = layout.missingNodes() == 0;
         boolean balanced = layout.isBalanced();
         List<NodeReport> reports = new ArrayList<>();
-        boolean hasOlderRelease = false;
         for (Member member : here.original().getCluster().getMembers()) {
-            if (!ChunkExchange.reports(member)) {
-                hasOlderRelease = true;
-            } else if (!member.isLiteMember()) {
+            if (!member.isLiteMember()) {
                 reports.add(host.chunkExchange().report(here, member));
             }
         }
@@ -165,16 +161,13 @@ public final class StopSafety {
                 complete && !balanced && hasQueues ? MIGRATING : "");
         String blocker = first(
                 outOfSpace, copying, delayed, describe(reports, NodeCapacity.Copy.STALLED), balanced ? "" : MIGRATING);
-        if (blocker.isEmpty() && hasOlderRelease && host.chunkExchange().maySpill() && !arePartitionsComplete()) {
-            blocker = "a node with an older release has yet to copy queued messages";
-        }
         long uptimeMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos);
         return new Check(
                 version,
                 blocker,
                 copying,
                 outOfSpace,
-                hasOlderRelease || reports.stream().anyMatch(each -> each.servingMillis() > uptimeMillis));
+                reports.stream().anyMatch(each -> each.servingMillis() > uptimeMillis));
     }
 
     /** Returns whether every replica has its bucket and its queues on disk. Blocks on the other nodes. */

@@ -23,7 +23,7 @@ import java.util.Map;
  * @param agreed the agreed cluster size in the cluster layer's encoding, or 0 if unknown
  * @param left whether the node was drained and has not rejoined since
  * @param clockAhead the offset of the system clock from the cluster time, in milliseconds
- * @param format the {@link FormatVersion} that the node writes
+ * @param format the {@link FormatVersion} that the node writes; an older release has left a lower number
  * @param lastQuorum the member ids of the last quorum in which the node voted, separated by commas; may be empty
  * @param removed the dead nodes that were removed from the cluster, in the cluster layer's encoding; may be empty
  * @param clockHistory the offsets of the system clock before {@code clockAhead}, encoded; may be empty
@@ -44,12 +44,9 @@ public record NodeIdentity(
 
     private static final String HEAD = "covey-storage ";
 
-    /** Up to this format version, the first line has the number 1, which is the only one that Covey 0.1 accepts. */
-    private static final int UNMARKED_FORMAT = 8;
-
     /** Creates the identity of a node that has not joined a cluster yet. */
     public NodeIdentity(String node, String cluster, int partitions) {
-        this(node, cluster, partitions, "", 0, false, 0, UNMARKED_FORMAT, "", "", "");
+        this(node, cluster, partitions, "", 0, false, 0, FormatVersion.OLDEST, "", "", "");
     }
 
     public NodeIdentity formedAs(String newFormation) {
@@ -138,7 +135,7 @@ public record NodeIdentity(
     }
 
     public void write(Disk disk) throws IOException {
-        String text = HEAD + (format == UNMARKED_FORMAT ? 1 : format) + "\nnode=" + node + "\ncluster=" + cluster
+        String text = HEAD + format + "\nnode=" + node + "\ncluster=" + cluster
                 + "\npartitions="
                 + partitions + "\nformation=" + formation + "\nagreed=" + agreed + (left ? "\nleft=true" : "")
                 + (clockAhead == 0 ? "" : "\nclock-ahead=" + clockAhead)
@@ -212,6 +209,6 @@ public record NodeIdentity(
             throw new StorageException("storage.directory: " + disk + " has format " + number
                     + ", this release reads up to " + FormatVersion.NEWEST + "; this data requires a newer release");
         }
-        return Math.max(number, UNMARKED_FORMAT);
+        return number;
     }
 }

@@ -5,7 +5,6 @@ import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.bucket.batch.ReplicationStep;
 import io.covey.bucket.chunk.Chunk;
 import io.covey.bucket.model.BucketVersion;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.SplicedBytes;
 import io.covey.storage.Durability;
@@ -229,9 +228,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
     /** Lets a recovery skip the earlier batches. The bucket has applied all of them, so the store has their chunks. */
     private void markChunksIfSynced(int partition, Bucket bucket, ReplicationStep step) {
         PartitionFiles files = filesOf[partition];
-        if (step.format() >= FormatVersion.CHUNK_MARKERS
-                && continues(files, bucket, step)
-                && chunks.of(partition).isSpillWritten()) {
+        if (continues(files, bucket, step) && chunks.of(partition).isSpillWritten()) {
             log.append(LogFormat.CHUNKS_SYNCED, partition, files.head().clear().varInt(partition), new byte[0], 0);
             files.setUnmarkedChunks(false);
         }
@@ -249,9 +246,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
     }
 
     private int kindOf(int partition, ReplicationStep step) {
-        return filesOf[partition].repeatsLimits(step.limits()) && step.format() >= FormatVersion.IMPLIED_LIMITS
-                ? LogFormat.BATCH_WITH_SAME_LIMITS
-                : LogFormat.BATCH;
+        return filesOf[partition].repeatsLimits(step.limits()) ? LogFormat.BATCH_WITH_SAME_LIMITS : LogFormat.BATCH;
     }
 
     private ByteWriter head(int partition, ReplicationStep step, int kind) {

@@ -7,6 +7,7 @@ import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.bucket.batch.ReplicationStep;
 import io.covey.bucket.chunk.Chunk;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.UnknownFormatException;
 import io.covey.protocol.ByteReader;
 import io.covey.storage.CorruptFileException;
@@ -26,6 +27,7 @@ import io.covey.storage.log.SegmentLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -86,6 +88,7 @@ public final class Recovery implements LogReader.Visitor {
         /** Takes the place of the bucket while its decoding is deferred. */
         private @Nullable EncodedReplica encoded;
 
+        private boolean upgraded;
         private long replayNanos;
         private @Nullable SnapshotFile snapshot;
         private long snapshotBytes;
@@ -160,7 +163,7 @@ public final class Recovery implements LogReader.Visitor {
             for (int i = 0; i < partitions.length; i++) {
                 int number = i;
                 loadIfDue(number, Long.MAX_VALUE);
-                running.submit(number, 0, () -> recoverChunks(number));
+                running.submit(number, 0, () -> finish(number));
             }
             running.await();
         } catch (UncheckedIOException failure) {
@@ -265,7 +268,7 @@ public final class Recovery implements LogReader.Visitor {
                 if (deferred.tryReserveSnapshot(bytes.remaining())) {
                     partition.encoded = new EncodedReplica(bytes, decoder(limits));
                 } else if (bytes.remaining() <= LOADED_EARLY_BYTES_MAX) {
-                    partition.bucket = Bucket.restore(bytes, limits);
+                    partition.bucket = Bucket.restoreForReplay(bytes, limits);
                 }
                 return;
             } catch (CorruptFileException corrupt) {
@@ -293,7 +296,7 @@ public final class Recovery implements LogReader.Visitor {
                 .submit(
                         number,
                         partition.snapshotBytes,
-                        () -> partition.bucket = Bucket.restore(file.read(disk), limits));
+                        () -> partition.bucket = Bucket.restoreForReplay(file.read(disk), limits));
     }
 
     @Override
@@ -405,12 +408,17 @@ public final class Recovery implements LogReader.Visitor {
         return true;
     }
 
-    /** Replays an encoded replica whose last chunks the crash may have lost. Other nodes may need them. */
-    private void recoverChunks(int number) {
+    /**
+     * Upgrades a replica of an older format. Also replays an encoded one whose last chunks the crash may have lost,
+     * because other nodes may need them.
+     */
+    private void finish(int number) {
         PartitionState partition = partitions[number];
-        if (partition.encoded != null && partition.encoded.holdsChunks()) {
+        EncodedReplica encoded = partition.encoded;
+        if (encoded != null && (encoded.holdsChunks() || encoded.format() < FormatVersion.OLDEST)) {
             decode(number, partition);
         }
+        partition.upgraded = partition.bucket != null && partition.bucket.upgrade();
     }
 
     private void decode(int number, PartitionState partition) {
@@ -467,11 +475,16 @@ public final class Recovery implements LogReader.Visitor {
     }
 
     /**
-     * Returns whether the log has records of this partition that build on a lost snapshot. New records must not follow
-     * them, so a full snapshot is required.
+     * Returns whether a full snapshot must precede new records of this partition, because the bucket was upgraded, or the
+     * log has records that build on a lost snapshot.
      */
     boolean needsSnapshot(int partition) {
-        return partitions[partition].lostAt != Long.MAX_VALUE;
+        return partitions[partition].upgraded || partitions[partition].lostAt != Long.MAX_VALUE;
+    }
+
+    /** Returns how many buckets had an older format, and were upgraded in memory. */
+    long upgraded() {
+        return Arrays.stream(partitions).filter(partition -> partition.upgraded).count();
     }
 
     /** Returns whether an earlier fsync failed, in which case a successful fsync of the same files proves nothing. */
@@ -505,6 +518,6 @@ public final class Recovery implements LogReader.Visitor {
 
     /** Static, so that an encoded replica does not keep this recovery in memory. */
     private static Function<ByteReader, Bucket> decoder(BucketLimits limits) {
-        return snapshot -> Bucket.restore(snapshot.with(PayloadPool.payloadReader()), limits);
+        return snapshot -> Bucket.restoreForReplay(snapshot.with(PayloadPool.payloadReader()), limits);
     }
 }

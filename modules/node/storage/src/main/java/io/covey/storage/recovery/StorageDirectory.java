@@ -2,6 +2,7 @@ package io.covey.storage.recovery;
 
 import io.covey.bucket.Bucket;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.UnknownFormatException;
 import io.covey.storage.FileNames;
 import io.covey.storage.LogFormat;
@@ -174,6 +175,12 @@ public final class StorageDirectory {
                     running.log().bytes(),
                     disk,
                     (System.nanoTime() - before) / 1_000_000);
+            if (running.upgraded() > 0) {
+                LOG.info(
+                        "storage: upgraded the data of an earlier release; partitions={} format={}",
+                        running.upgraded(),
+                        FormatVersion.OLDEST);
+            }
             List<RecoveredReplica> copies = new ArrayList<>();
             for (int partition = 0; partition < identity.partitions(); partition++) {
                 copies.add(running.copy(partition));
@@ -403,7 +410,7 @@ public final class StorageDirectory {
 
     /** Returns the format version of the data. After a restore, only {@link #recover} finds it, in the buckets. */
     public int format() {
-        return Math.max(identity.format(), recoveredFormat);
+        return Math.max(FormatVersion.OLDEST, Math.max(identity.format(), recoveredFormat));
     }
 
     /** Persists a higher format version, so that older releases reject the directory. Blocks until it is synced. */

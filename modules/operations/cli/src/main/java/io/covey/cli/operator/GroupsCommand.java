@@ -188,7 +188,7 @@ public final class GroupsCommand extends AdminCommand {
         list.groups().forEach(GroupsCommand::printWarnings);
         list.pending()
                 .forEach(name -> System.err.println("covey: group " + name + " collects no messages yet: it needs"
-                        + " format version 12, and a partition that is available and not full"));
+                        + " a partition that is available and not full"));
         return reportMissing(list.missing());
     }
 

@@ -63,7 +63,6 @@ final class AccessScope {
                     + chain.configuration().get(ListenerKeys.PASSWORD_FILE.named(listener))
                     + " with `covey passwd`, run `covey users reset`, and add the user again");
         }
-        warnings.addAll(ofOldNodes());
         return warnings;
     }
 
@@ -115,7 +114,6 @@ final class AccessScope {
             warnings.add("access.http.url is not asked about a user who has rules or roles and authenticates with a"
                     + " password of Covey, so its clients may gain access");
         }
-        warnings.addAll(ofOldNodes());
         return warnings;
     }
 
@@ -150,7 +148,7 @@ final class AccessScope {
 
     /** @param widening the warnings about the user's lost rules, which matter only if it can still authenticate */
     List<String> ofDeletion(String user, List<String> widening) {
-        List<String> warnings = new ArrayList<>(ofOldNodes());
+        List<String> warnings = new ArrayList<>();
         if (hasExternalUsers()) {
             warnings.add("'" + user + "' can still connect if another authentication method knows it, such as a"
                     + " certificate or a JWT; `covey ban user` prevents that");
@@ -160,13 +158,5 @@ final class AccessScope {
             warnings.add("the clients of '" + user + "' can still connect anonymously; see auth.allow-anonymous");
         }
         return warnings;
-    }
-
-    private List<String> ofOldNodes() {
-        return users.mayHaveOldNodes()
-                        && (chain.hasExternalUsers() || !withPasswordFile().isEmpty())
-                ? List.of("the cluster's upgrade is not complete: nodes of Covey 0.1 apply this only to clients that"
-                        + " authenticate with a stored password or auth.password-file")
-                : List.of();
     }
 }

@@ -164,7 +164,7 @@ public final class SettingsRoutes implements Routes {
                 entry.choices());
     }
 
-    /** Masks on the node that knows the caller's role. That also covers the response of an older release. */
+    /** Masks on the node that knows the caller's role. */
     private static void send(Reply<NodeSettings> reply, NodeSettings found) {
         reply.send(
                 AccessGuard.mayOperate(reply.context())

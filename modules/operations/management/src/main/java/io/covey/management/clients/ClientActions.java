@@ -64,7 +64,7 @@ final class ClientActions {
     private final ClusterRpc clusterRpc;
     private final SubscriptionActions subscriptions;
 
-    /** @param deletes whether the sessions are deleted next; release 0.4 omits it, which is read as false */
+    /** @param deletes whether the sessions are deleted next */
     private record Disconnect(List<String> clients, boolean deletes) {}
 
     ClientActions(Vertx vertx, RunningBroker broker, ClusterRpc clusterRpc) {

@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 /** Queries all nodes for the endpoints of clients' latest connections. Confined to the management event loop. */
 final class ClientEndpointLookup {
     private static final RpcMethod<Lookup, Connections> FIND =
-            new RpcMethod<>("clientContacts", Lookup.class, Connections.class, RpcMethod.addingNodeTo("clients"));
+            new RpcMethod<>("clientContacts", Lookup.class, Connections.class);
     private static final RpcMethod<EndpointSearch, Matches> SEARCH =
             new RpcMethod<>("clientSearch", EndpointSearch.class, Matches.class);
 

@@ -15,7 +15,6 @@ import io.covey.api.ClusterApi.QueueOnDisk;
 import io.covey.api.ClusterApi.QueuesOnDisk;
 import io.covey.api.ClusterApi.Zone;
 import io.covey.api.Missing;
-import io.covey.api.binding.ApiJson;
 import io.covey.api.binding.OmitIfNull;
 import io.covey.api.health.FindingKind;
 import io.covey.api.health.HealthFinding;
@@ -38,7 +37,6 @@ import io.covey.rpc.ClusterRpc;
 import io.covey.rpc.RpcMethod;
 import io.covey.rpc.RpcResult;
 import io.vertx.core.Future;
-import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -57,13 +55,10 @@ import org.jspecify.annotations.Nullable;
 /** The route that reports the cluster's nodes. */
 public final class ClusterRoutes implements Routes {
     private static final RpcMethod<ReportRequest, NodeReport> NODES =
-            new RpcMethod<>("nodes", ReportRequest.class, NodeReport.class, ClusterRoutes::upgrade);
+            new RpcMethod<>("nodes", ReportRequest.class, NodeReport.class);
 
     private static final String ALONE =
             "status: shows only this node, which cannot query others while it starts or stops";
-
-    /** The format of release 0.1, which does not report it. */
-    private static final NodeFormat FIRST_FORMAT = new NodeFormat(8, 8, "");
 
     private final String clusterName;
     private final RunningBroker broker;
@@ -366,12 +361,6 @@ public final class ClusterRoutes implements Routes {
                 .filter(node -> !node.state().equals("notReady") || silent.contains(node.name()))
                 .count();
         return members.size() < quorum || !leaseHeld && mayServe < quorum;
-    }
-
-    /** Reads a report, and supplies the fields that a node of release 0.1 does not send. */
-    private static JsonObject upgrade(JsonObject report) {
-        JsonObject defaults = ApiJson.toJson(FIRST_FORMAT).put("name", report.getString("node"));
-        return defaults.mergeIn(report);
     }
 
     /** Returns the reasons against stopping a node. */

@@ -151,7 +151,6 @@ public final class ConfigurationDigests {
         List<ConfigurationDifference> differences = new ArrayList<>();
         sections.forEach((section, owners) ->
                 addIfDifferent(differences, section, "presence", nodes.keySet(), owners::contains));
-        keys.removeIf(PER_NODE.asMatchPredicate()); // an older release has digests for some of them
         for (String key : keys) {
             if (nodes.values().stream().noneMatch(digests -> OVERRIDDEN.equals(digests.get(key)))) {
                 boolean isFile =

@@ -16,14 +16,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * What one node knows about a client and a topic.
  *
- * @param sent the PUBLISH packets sent to the client's connection; release 0.4 omits it, which is read as 0
- * @param waits null from release 0.4
- * @param fullReaders null from release 0.4
+ * @param sent the PUBLISH packets sent to the client's connection
  */
 record Clues(
         int takeovers,
         boolean connected,
-        @Nullable String verifiedUser,
         @Nullable Identity identity,
         @Nullable String publishForbidden,
         Map<String, Long> recentDrops,
@@ -35,8 +32,8 @@ record Clues(
         Map<String, List<String>> rejectedKinds,
         ClientHistory.@Nullable Discard discard,
         @Nullable String waitingWill,
-        @Nullable List<Wait> waits,
-        @Nullable List<String> fullReaders) {
+        List<Wait> waits,
+        List<String> fullReaders) {
     /** A message that waits. Its reason is text, because another release may know other reasons. */
     record Wait(String topic, String reason, String description, String remedy, String quota, long ageMillis) {
         static Wait of(WaitingPublish publish) {
@@ -65,7 +62,6 @@ record Clues(
         return new Clues(
                 takeovers,
                 connection.isPresent(),
-                connection.map(each -> each.identity().verifiedUser()).orElse(null),
                 connection.map(TopicDiagnostics::identity).orElse(null),
                 connection.map(TopicDiagnostics::publishForbidden).orElse(null),
                 recentDrops,

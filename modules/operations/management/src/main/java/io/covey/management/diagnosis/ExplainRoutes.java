@@ -293,7 +293,7 @@ public final class ExplainRoutes implements Routes {
             }
         }
 
-        /** A node without validations has none to ask about, and a node of an earlier release would not respond. */
+        /** Queries the nodes for invalid messages, unless there are no validations. */
         void askInvalid(@Nullable String publisher, List<String> filters, Consumer<List<ValidationView>> found) {
             if (facts.payload != null || validations.isEmpty()) {
                 return;
@@ -352,9 +352,7 @@ public final class ExplainRoutes implements Routes {
         private void take(Clues clue) {
             facts.takeovers += clue.takeovers();
             if (clue.connected()) {
-                String user = Objects.requireNonNullElse(clue.verifiedUser(), ""); // all that an earlier release sends
-                facts.identity =
-                        Objects.requireNonNullElse(clue.identity(), new Identity(user, user, Map.of(), "unknown"));
+                facts.identity = Objects.requireNonNull(clue.identity());
                 facts.sent = clue.sent();
                 facts.publishForbidden = clue.publishForbidden();
                 facts.subscribeForbidden = clue.subscribeForbidden();
@@ -368,8 +366,8 @@ public final class ExplainRoutes implements Routes {
             facts.rejectedKinds.putAll(clue.rejectedKinds());
             facts.published |= clue.published();
             facts.waitingWill = clue.waitingWill() == null ? facts.waitingWill : clue.waitingWill();
-            facts.publishWaits.addAll(Objects.requireNonNullElse(clue.waits(), List.of()));
-            facts.fullReaders.addAll(Objects.requireNonNullElse(clue.fullReaders(), List.of()));
+            facts.publishWaits.addAll(clue.waits());
+            facts.fullReaders.addAll(clue.fullReaders());
             facts.publishedAlike.addAll(clue.alike());
         }
 

@@ -167,7 +167,7 @@ public final class LoadHistory {
     private Map<String, Long> rejectionTotals() {
         Map<String, Long> totals = new TreeMap<>();
         for (QuotaReason reason :
-                EnumSet.complementOf(EnumSet.of(QuotaReason.TENANT, QuotaReason.UPGRADE, QuotaReason.RECEIPTS))) {
+                EnumSet.complementOf(EnumSet.of(QuotaReason.TENANT, QuotaReason.RETIRED, QuotaReason.RECEIPTS))) {
             String label = reason.name().toLowerCase(Locale.ROOT) + "_full";
             totals.put(label, (long) meters.sum(Metric.PUBLISHES_REFUSED, labels -> labels.contains(label)));
         }

@@ -60,16 +60,7 @@ final class GroupDirectory {
         return broker.requireServing().declaredGroups();
     }
 
-    void requireSupported() {
-        if (!port().isSupported()) {
-            throw new ApiException(CONFLICT, "declared groups require format version 12; finish the upgrade");
-        }
-    }
-
     Future<QueryPage<DeclaredGroup>> list() {
-        if (!port().isSupported()) {
-            return Future.succeededFuture(new QueryPage<>(List.of(), 0, null, List.of()));
-        }
         return this.<QueryPage<DeclaredGroup>>call(port()::list).onSuccess(page -> listed = page.first());
     }
 

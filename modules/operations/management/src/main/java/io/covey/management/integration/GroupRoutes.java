@@ -11,7 +11,6 @@ import io.covey.api.GroupsApi.GroupRetries;
 import io.covey.api.GroupsApi.GroupSettings;
 import io.covey.api.Missing;
 import io.covey.broker.declared.DeclaredGroup;
-import io.covey.broker.declared.DeclaredGroups;
 import io.covey.broker.query.QueryPage;
 import io.covey.bucket.command.DeclaredGroupsQuery;
 import io.covey.bucket.model.GroupDeclaration;
@@ -154,7 +153,6 @@ public final class GroupRoutes implements Routes {
             throw new ApiException(
                     "a group's name must have " + Namespace.NAME_SYNTAX + "; set share for another ShareName");
         }
-        groups.requireSupported();
         EntityTags.requireAbsent(
                 EntityTags.createsOnly(reply.context()) && groups.configuredFilter(name) != null,
                 "the group '" + name + "'");
@@ -200,9 +198,6 @@ public final class GroupRoutes implements Routes {
                                 warnings.add(
                                         "no ACL rule admits all clients to the group; each worker needs one such as 'allow user WORKER subscribe $share/"
                                                 + Namespace.shareName(filter) + "/#', besides one for its topics");
-                            }
-                            if (!groups.port().storable(now).equals(now)) {
-                                warnings.add(DeclaredGroups.DELAY_UNSUPPORTED);
                             }
                             reply.send(new GroupDeclared(
                                     Namespace.local(filter),

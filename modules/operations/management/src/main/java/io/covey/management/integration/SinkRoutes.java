@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /** The routes that show the sinks of the cluster, pause them, and skip their blocked rows. */
 public final class SinkRoutes implements Routes, FindingSource {
     private static final RpcMethod<ReportRequest, Reports> SINKS =
-            new RpcMethod<>("sinks", ReportRequest.class, Reports.class, RpcMethod.addingNodeTo("sinks"));
+            new RpcMethod<>("sinks", ReportRequest.class, Reports.class);
     private static final RpcMethod<SinksApi.SkipRequest, Skipped> SKIP =
             new RpcMethod<>("sink-skip", SinksApi.SkipRequest.class, Skipped.class);
     private static final int NOT_FOUND = 404;

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.covey.broker.publish.SinkInput;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
@@ -116,7 +115,7 @@ final class AwaitedResponse {
 
     /** Runs {@code publish} once the response would be recognized. */
     void open(ExpectedReceivers expected, Publish message, long timeoutMillis, Runnable publish) {
-        if (hasOwnTopic || environment.node().state().members().formatVersion() < FormatVersion.REST_CLAIMS) {
+        if (hasOwnTopic) {
             subscribe(() -> begin(expected, publish));
             return;
         }

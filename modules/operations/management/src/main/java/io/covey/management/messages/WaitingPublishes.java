@@ -2,7 +2,6 @@ package io.covey.management.messages;
 
 import io.covey.api.MessagesApi;
 import io.covey.broker.Node;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.Reply;
 import io.covey.management.query.RunningBroker;
@@ -61,10 +60,6 @@ final class WaitingPublishes {
 
     void begin(MessagesApi.WaitRequest request, Publish message, Reply<MessagesApi.WaitResult> reply) {
         Node node = broker.requireServing();
-        if (node.state().members().formatVersion() < FormatVersion.RECEIPTS) {
-            throw new ApiException(
-                    CONFLICT, "waiting needs format version " + FormatVersion.RECEIPTS + "; finish the upgrade");
-        }
         if (requests.size() >= COUNT_MAX) {
             meters.counter(Metric.MANAGEMENT_REFUSED, "waiting_publishes").increment();
             throw new ApiException(

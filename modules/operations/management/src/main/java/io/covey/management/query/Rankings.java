@@ -47,12 +47,6 @@ public final class Rankings {
     /** Reads the queues of a group. The future fails with an {@link ApiException} if that is not possible now. */
     public Future<GroupReport> group(GroupQueuesQuery query) {
         try {
-            if (!broker.requireServing().ranking().supports(query)) {
-                return Future.failedFuture(
-                        new ApiException(
-                                CONFLICT,
-                                "the details of a group require format version 9; finish the upgrade as described in docs/guides/operate/upgrading.md"));
-            }
             return rank(query, GroupQueuesQuery.QUEUES_MAX).map(GroupReport::of);
         } catch (ApiException notReady) {
             return Future.failedFuture(notReady);

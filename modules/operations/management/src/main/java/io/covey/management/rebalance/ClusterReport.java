@@ -27,14 +27,13 @@ record ClusterReport(List<NodeReport> nodes, List<String> silent) {
         return new Distribution(connections);
     }
 
-    /** Describes the nodes that cannot take part. Release 0.1 ignores the request, like a node that has stalled. */
+    /** Describes the nodes that cannot take part.  */
     List<String> blockers() {
         if (nodes.isEmpty()) {
             return List.of("this node is not ready");
         }
         return Stream.concat(
-                        silent.stream()
-                                .map(node -> "node " + node + " is not responding, or runs a release before 0.2.0"),
+                        silent.stream().map(node -> "node " + node + " is not responding"),
                         nodes.stream()
                                 .filter(report -> !report.ready())
                                 .map(report -> "node " + report.node() + " is not ready"))

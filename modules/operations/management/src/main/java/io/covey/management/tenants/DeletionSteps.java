@@ -120,7 +120,7 @@ record DeletionSteps(
 
     private void close() {
         Key<Boolean> deleted = TenantKeys.DELETED.named(request.name());
-        if (settings == null || configuration.get().get(deleted) || !TenantRoutes.isUpgraded(node)) {
+        if (settings == null || configuration.get().get(deleted)) {
             checkQueues();
         } else {
             settings.change(reply.context(), Map.of(deleted.name(), "true"), status -> checkQueues());

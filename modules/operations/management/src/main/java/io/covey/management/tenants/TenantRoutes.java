@@ -17,7 +17,6 @@ import io.covey.broker.tenant.TenantQuota;
 import io.covey.broker.tenant.TenantReport;
 import io.covey.broker.tenant.TenantResource;
 import io.covey.broker.tenant.TenantStatus;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.config.Configuration;
 import io.covey.config.Key;
 import io.covey.config.TenantKeys;
@@ -127,8 +126,7 @@ public final class TenantRoutes implements Routes, FindingSource {
         TenantReport report = broker.requireServing().tenants();
         if (report == null) {
             throw new ApiException(
-                    RunningBroker.UNAVAILABLE,
-                    "the tenants are not measured yet; retry when the node is ready and an upgrade is complete");
+                    RunningBroker.UNAVAILABLE, "the tenants are not measured yet; retry when the node is ready ");
         }
         return report;
     }
@@ -182,19 +180,9 @@ public final class TenantRoutes implements Routes, FindingSource {
                 : List.of("some partitions did not respond, so messages of the deleted " + name + " may remain");
     }
 
-    static boolean isUpgraded(Node node) {
-        return node.state().members().formatVersion() >= FormatVersion.FAIR_TENANTS;
-    }
-
     private void adopt(TenantsApi.AdoptionRequest request, Reply<TenantsApi.SessionsAdopted> reply) {
         String name = nameOf(new TenantPath(request.name()));
         Node node = broker.requireServing();
-        if (!isUpgraded(node)) {
-            throw new ApiException(
-                    CONFLICT,
-                    "moving sessions needs format version " + FormatVersion.FAIR_TENANTS
-                            + "; complete the upgrade first");
-        }
         if (node.tenantQuotas().deleted().contains(name)) {
             throw new ApiException(CONFLICT, "the tenant '" + name + "' is deleted; resume it first");
         }
@@ -212,7 +200,7 @@ public final class TenantRoutes implements Routes, FindingSource {
             throw new ApiException(
                     CONFLICT, "suspend the tenant '" + name + "' first, or its clients would create new data");
         }
-        report(); // nodes of an earlier release cannot delete a tenant
+        report(); // fails until the node is ready
         Removal removal = new Removal(
                 reply,
                 request.confirmation(),

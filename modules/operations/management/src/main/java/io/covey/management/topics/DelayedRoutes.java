@@ -11,7 +11,6 @@ import io.covey.api.DelayedApi.DelayedSearch;
 import io.covey.api.DelayedApi.DelayedSelector;
 import io.covey.api.DelayedApi.SingleCancellation;
 import io.covey.api.Missing;
-import io.covey.api.confirm.Confirmation;
 import io.covey.api.confirm.Effect;
 import io.covey.broker.delayed.DelayedPort;
 import io.covey.broker.delayed.DelayedPort.Cancelled;
@@ -112,7 +111,6 @@ public final class DelayedRoutes implements Routes {
     }
 
     private Future<QueryPage<Item>> read(DelayedQuery query, Predicate<Item> wanted, String after, int max) {
-        requireFormat(FormatVersion.SLICED_QUERIES, "this request");
         return call(done -> port().list(query, wanted, after, max, done));
     }
 
@@ -122,9 +120,8 @@ public final class DelayedRoutes implements Routes {
         boolean searches = search.selector().contains() != null;
         String after = search.after() == null ? "" : id("after", search.after()).text();
         DelayedPort port = port();
-        boolean ranks = !port.hasPages() && !searches && after.isEmpty();
-        Future<QueryPage<Item>> page =
-                ranks ? rankings.rank(query, search.limit()) : read(query, wanted, after, search.limit());
+
+        Future<QueryPage<Item>> page = read(query, wanted, after, search.limit());
         Future<QueryPage<Item>> all =
                 searches ? call(done -> port.count(query, wanted, done)) : rankings.rank(query, 1);
         Future.all(page, all)
@@ -222,15 +219,7 @@ public final class DelayedRoutes implements Routes {
                 + (query.clientId().isEmpty() ? "" : " of " + query.clientId());
         Removal removal = new Removal(
                 reply, request.confirmation(), List.of(selector), what, broker.clusterMillis(), Effect.DELAYED);
-        boolean isOneCommand = !port().hasPages()
-                && selector.contains() == null
-                && request.confirmation().equals(Confirmation.NONE);
-        Future<Effect> effect = isOneCommand
-                ? this.<Cancelled>call(done -> port().cancel(query, done)).map(outcome -> {
-                    record(outcome, removal);
-                    return removal.finish();
-                })
-                : removal.run(new Matches(removal, query, search(selector)), "");
+        Future<Effect> effect = removal.run(new Matches(removal, query, search(selector)), "");
         effect.map(result -> response(removal, result)).onComplete(reply::send, removal::fail);
     }
 

@@ -48,7 +48,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -69,9 +68,6 @@ public final class TopicTreeRoutes implements Routes {
 
     /** The number of payload bytes shown beside a name. */
     private static final int PREVIEW_BYTES = 80;
-
-    /** The number of values that release 0.1.0 expects, whose requests have no limit. */
-    private static final int VALUES_DEFAULT = 2;
 
     /** Sorts the many statistics under $SYS after the clients' topics. */
     private static final Comparator<String> SEARCH_ORDER =
@@ -110,7 +106,7 @@ public final class TopicTreeRoutes implements Routes {
     /** @param systemNode the one node that includes its {@code $SYS} topics, whose names all nodes share */
     private record LevelRequest(String prefix, String from, int max, String systemNode) {}
 
-    private record ValuesRequest(String topic, @Nullable Integer limit, String systemNode) {}
+    private record ValuesRequest(String topic, int limit, String systemNode) {}
 
     private record SearchRequest(String contains, int max, String systemNode) {}
 
@@ -284,7 +280,7 @@ public final class TopicTreeRoutes implements Routes {
                 .flatMap(shard -> shard.values(topic).stream())
                 .sorted(Comparator.comparingLong(LiveTopics.Value::atMillis))
                 .toList();
-        for (LiveTopics.Value value : last(all, Objects.requireNonNullElse(request.limit(), VALUES_DEFAULT))) {
+        for (LiveTopics.Value value : last(all, request.limit())) {
             values.add(detailed(topic, value));
         }
         respond.accept(new NodeValues(values));

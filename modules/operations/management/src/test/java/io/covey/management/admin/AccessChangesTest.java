@@ -3,7 +3,6 @@ package io.covey.management.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.auth.hash.PasswordHash;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.observability.ClientMessage;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -91,8 +90,8 @@ class AccessChangesTest {
 
         assertThat(node.warnings("DELETE /users/urn:lock")).contains("can still connect", "no longer has rules");
         node.send(404, "GET /users/urn:lock");
-        node.format = FormatVersion.OLDEST;
-        assertThat(node.warnings("POST /import " + export)).contains("nodes of Covey 0.1");
+
+        node.send(200, "POST /import " + export);
         assertThat(node.send(200, "GET /acl/test?topic=door&user=urn:lock").getString("rule"))
                 .endsWith("deny door");
     }

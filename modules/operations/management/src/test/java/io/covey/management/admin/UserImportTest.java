@@ -3,7 +3,6 @@ package io.covey.management.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.admin.Users;
-import io.covey.bucket.model.FormatVersion;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.text.Normalizer;
@@ -86,15 +85,6 @@ class UserImportTest {
 
         assertThat(node.accepts("tcp", "ann", "secret")).isTrue();
         assertThat(node.accepts("tcp", "ann", "wrong")).isFalse();
-    }
-
-    @Test
-    void theOldFormatVersionStoresNoHashThatItsNodesCannotVerify() throws Exception {
-        node.format = FormatVersion.OLDEST;
-
-        assertThat(importFile(400, "user_id,password_hash\nann," + SHA256)).contains("format version 9");
-        node.send(400, "POST /import {'passwordFile':'ann:$digest$$" + SHA256 + "'}");
-        node.send(404, "GET /users/ann");
     }
 
     @Test

@@ -82,11 +82,6 @@ public final class NodeGroups {
     }
 
     private void watch(Node incarnation, Runnable done) {
-        if (!incarnation.declaredGroups().isSupported()) {
-            LOG.warn("declared groups collect no messages until the cluster has format version 12; finish the upgrade");
-            done.run();
-            return;
-        }
         incarnation.declaredGroups().whenStored(STORE_MILLIS_MAX, missing -> {
             if (!missing.isEmpty()) {
                 LOG.warn(

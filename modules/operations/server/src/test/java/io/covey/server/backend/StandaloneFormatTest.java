@@ -46,7 +46,7 @@ class StandaloneFormatTest {
     void aHoldKeepsTheDirectoryReadableForThePreviousReleaseUnlessItComesTooLate() {
         assertThat(startWith(Integer.toString(OLDEST)))
                 .isEqualTo(new FormatStatus(OLDEST, NEWEST, OLDEST, "this node has cluster.format-version=" + OLDEST));
-        assertThat(directory.resolve("covey.node")).content().startsWith("covey-storage 1\n");
+        assertThat(directory.resolve("covey.node")).content().startsWith("covey-storage " + OLDEST);
 
         assertThat(startWith("auto").version()).isEqualTo(NEWEST);
         assertThat(directory.resolve("covey.node")).content().startsWith("covey-storage " + NEWEST);
@@ -59,6 +59,8 @@ class StandaloneFormatTest {
     @ParameterizedTest
     @ValueSource(ints = {OLDEST - 1, NEWEST + 1})
     void aVersionThatThisReleaseCannotWriteIsInvalid(int version) {
-        assertThatThrownBy(() -> startWith(Integer.toString(version))).isInstanceOf(ConfigurationException.class);
+        assertThatThrownBy(() -> startWith(Integer.toString(version)))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageContaining("upgrading.md");
     }
 }

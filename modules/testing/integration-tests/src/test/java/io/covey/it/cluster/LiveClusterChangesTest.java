@@ -80,7 +80,7 @@ class LiveClusterChangesTest {
                 NumberedTraffic traffic = new NumberedTraffic()) {
             cluster.startBy(node -> List.of("bash", "-c", WITH_FILE, file(node).toString()));
             for (int node = 0; node < NODES; node++) {
-                write(node, "13", OLD, "");
+                write(node, "14", OLD, "");
                 cluster.launch(node);
             }
             for (int node = 0; node < NODES; node++) {
@@ -91,7 +91,7 @@ class LiveClusterChangesTest {
 
             for (int node = 0; node < NODES; node++) {
                 Waiting.until(
-                        "the version stays until the last node allows more", () -> hasFormat(cluster.node(0), 13));
+                        "the version stays until the last node allows more", () -> hasFormat(cluster.node(0), 14));
                 change(cluster, node, "auto", NEW, OLD);
                 traffic.awaitProgress(100);
             }

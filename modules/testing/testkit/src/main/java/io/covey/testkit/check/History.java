@@ -81,9 +81,6 @@ public final class History {
         /** Whether a node may process this publish after those of the client's next connection. */
         boolean unordered;
 
-        /** Whether the message was first published while a node used format version 8, which has no loans. */
-        boolean beforeLoans;
-
         /** Whether any subscriber has received the message. */
         boolean arrived;
 
@@ -181,11 +178,6 @@ public final class History {
      */
     public void markUnordered(PublishKey key) {
         find(key).unordered = true;
-    }
-
-    /** Marks a publish as sent while a node used format version 8. */
-    public void markBeforeLoans(PublishKey key) {
-        find(key).beforeLoans = true;
     }
 
     /** Records a PUBACK or the first PUBREC from the given node incarnation. */

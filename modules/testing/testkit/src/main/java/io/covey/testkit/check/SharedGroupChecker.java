@@ -139,8 +139,7 @@ public final class SharedGroupChecker {
     }
 
     private void checkOrder(GroupOrder order, Published message, String event) {
-        // Format version 8 keeps no order in a round-robin group, even with one member.
-        boolean ordered = strategy.isOrdered() || (keeps.size() == 1 && !message.beforeLoans);
+        boolean ordered = strategy.isOrdered() || keeps.size() == 1;
         if (message.qos == QoS.AT_MOST_ONCE || !ordered) {
             return;
         }
@@ -248,8 +247,7 @@ public final class SharedGroupChecker {
                 .anyMatch(each -> keeps(each) && !each.isEnded() && each.isLiveSince(message.firstSentMicros))) {
             return true;
         }
-        // At format version 8, a node keeps the messages for transient members in its memory only.
-        return hasHadMembersSince(message.firstSentMicros) && !(message.beforeLoans && nodeEndedMeanwhile(message));
+        return hasHadMembersSince(message.firstSentMicros);
     }
 
     /** Returns whether the group has had a member for QoS 1 at every moment, so that it cannot have ended. */
@@ -285,9 +283,7 @@ public final class SharedGroupChecker {
     }
 
     private boolean lostItsNodeMeanwhile(SubscriptionChecker member, Published message) {
-        return message.beforeLoans
-                ? nodeEndedMeanwhile(message)
-                : member.lostItsNodeBetween(message.firstSentMicros - UNNOTICED_MICROS_MAX, History.NEVER);
+        return member.lostItsNodeBetween(message.firstSentMicros - UNNOTICED_MICROS_MAX, History.NEVER);
     }
 
     /** Returns whether the message may have been routed to a dead node before its failure was detected. */

@@ -1,7 +1,6 @@
 package io.covey.testkit.client;
 
 import io.covey.bucket.command.Command;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
@@ -33,8 +32,6 @@ public final class SimulatedBroadcasts implements SimulatedFeature {
 
     /** The pause between publishes grows with the fleet, so that all runs have about equally many deliveries. */
     private static final long PAUSE_MICROS_PER_DEVICE = 20_000;
-
-    private static final long UPGRADE_POLL_MICROS = 10_000_000;
 
     private final SimulatedClient.Environment world;
     private final EventQueue events;
@@ -125,17 +122,8 @@ public final class SimulatedBroadcasts implements SimulatedFeature {
         return notice;
     }
 
-    /** Stops the clients. During an upgrade they continue, so that logs follow the backlogs of the earlier format. */
     @Override
     public void stopActivity() {
-        if (world.nodes().hasFormat(FormatVersion.BROADCAST_LOGS)) {
-            stopClients();
-        } else {
-            events.after(UPGRADE_POLL_MICROS, this::stopActivity);
-        }
-    }
-
-    private void stopClients() {
         backends.forEach(Backend::stop);
         devices.forEach(BroadcastDevice::stop);
     }

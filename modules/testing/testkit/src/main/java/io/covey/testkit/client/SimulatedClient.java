@@ -40,9 +40,6 @@ public abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
         /** Returns whether all nodes serve clients and all buckets are fully replicated. */
         boolean allServe();
 
-        /** Returns whether all nodes use at least this format version. */
-        boolean hasFormat(int version);
-
         /** Adds a client's action to the trace. */
         void traceClient(String clientId, String action);
 

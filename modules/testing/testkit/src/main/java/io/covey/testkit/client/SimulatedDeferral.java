@@ -4,7 +4,6 @@ import io.covey.broker.tenant.TenantQuota;
 import io.covey.broker.tenant.TenantResource;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.GroupCommand;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.tenant.DeferralFence;
 import io.covey.protocol.Properties;
 import io.covey.protocol.ProtocolVersion;
@@ -98,9 +97,7 @@ final class SimulatedDeferral {
         if (calm) {
             return;
         }
-        if (backend.isConnected()
-                && world.nodes().hasFormat(FormatVersion.FAIR_TENANTS)
-                && subscribers.stream().allMatch(each -> each.subscribed)) {
+        if (backend.isConnected() && subscribers.stream().allMatch(each -> each.subscribed)) {
             for (long i = events.between(1, 6); i > 0; i--) {
                 backend.publishNext();
             }

@@ -10,7 +10,6 @@ import io.covey.bucket.command.LoanReport;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionSelection;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.QueueOverflow;
@@ -52,8 +51,6 @@ public final class SimulatedJobs implements SimulatedFeature {
     private final Set<String> done = new HashSet<>();
     private Map<String, Integer> deadLetters = Map.of();
     private @Nullable Node serving;
-    /** The jobs that were published while a node could still count the failures of their neighbours. */
-    private final Set<String> unprotected = new HashSet<>();
 
     private int failing;
     private boolean declared;
@@ -99,9 +96,6 @@ public final class SimulatedJobs implements SimulatedFeature {
             boolean fails = failing < FAILING_MAX && events.chance(0.03);
             failing += fails ? 1 : 0;
             publisher.publish(fails ? Outcome.values()[(int) events.between(1, 4)] : Outcome.DONE);
-        }
-        if (!publisher.nodes.hasFormat(FormatVersion.ATTRIBUTED_FAILURES)) {
-            unprotected.addAll(publisher.transmissions.keySet());
         }
         events.after(events.between(0, 400_000), calm ? this::poll : this::publish);
     }
@@ -173,7 +167,7 @@ public final class SimulatedJobs implements SimulatedFeature {
                     DEAD_LETTERS,
                     new MaintenanceCommand.DeleteSessions(new SessionSelection(DEAD_LETTERS, false, 0)),
                     result -> purged |= result != null);
-        } else if (node != null && publisher.isIdle() && node.declaredGroups().isSupported()) {
+        } else if (node != null && publisher.isIdle()) {
             node.declaredGroups().list(page -> {
                 if (page.missing().isEmpty()
                         && page.first().stream()
@@ -197,7 +191,7 @@ public final class SimulatedJobs implements SimulatedFeature {
             deadLetters.merge(new String(payload, StandardCharsets.UTF_8), 1, Integer::sum);
         });
         deadLetters.forEach((payload, count) -> {
-            if (payload.startsWith(Outcome.DONE.name()) && !unprotected.contains(payload)) {
+            if (payload.startsWith(Outcome.DONE.name())) {
                 throw new InvariantViolated("[declared group] the healthy job " + payload + " is a dead letter");
             }
             if (count > publisher.transmissions.getOrDefault(payload, 0)) {

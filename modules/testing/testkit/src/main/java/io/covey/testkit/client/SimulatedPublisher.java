@@ -1,6 +1,5 @@
 package io.covey.testkit.client;
 
-import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
 import io.covey.protocol.QoS;
@@ -119,9 +118,6 @@ final class SimulatedPublisher extends SimulatedClient {
     private void sendPublish(int packetId, Pending message, boolean dup) {
         if (!message.deletes) {
             history.sent(message.key, message.qos, message.expiresSoon(), version.isV5());
-            if (!dup && !nodes.hasFormat(FormatVersion.GROUP_LOANS)) {
-                history.markBeforeLoans(message.key);
-            }
         }
         byte[] payload = message.deletes ? DELETION : message.key.payload().getBytes(StandardCharsets.UTF_8);
         Properties properties = message.expirySeconds == 0

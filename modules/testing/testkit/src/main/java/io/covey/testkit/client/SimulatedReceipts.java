@@ -4,7 +4,6 @@ import io.covey.broker.spi.MessageSource;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.command.MaintenanceCommand;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.connection.settings.DelayedSettings;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.protocol.Message;
@@ -77,9 +76,6 @@ public final class SimulatedReceipts implements SimulatedFeature {
         final Set<String> reported = new TreeSet<>();
         /** The receivers whose outcome says that they never got the message. */
         final Set<String> dropped = new TreeSet<>();
-
-        /** Whether the format version distinguishes a dropped message from an unconfirmed one. */
-        boolean isExact;
 
         boolean isDelayed;
         int transmissions;
@@ -200,7 +196,6 @@ public final class SimulatedReceipts implements SimulatedFeature {
                 ? EVERYONE
                 : events.chance(0.3) ? JOBS : ROOT + "valve" + events.between(0, devices.size() - 1);
         Sent message = new Sent(Integer.toString(sent.size()), topic, events.chance(0.3));
-        message.isExact = world.nodes().hasFormat(FormatVersion.COMPLETE_OUTCOMES);
         devices.values().stream()
                 .filter(device -> device.isSubscribedTo(topic))
                 .forEach(device -> message.required.put(device.id, device.cleanStarts()));
@@ -227,7 +222,7 @@ public final class SimulatedReceipts implements SimulatedFeature {
         if (!message.reported.add(fields.group(2).isEmpty() ? fields.group(1) : GROUP)) {
             throw new History.InvariantViolated("[one outcome] a second outcome: " + json);
         }
-        if (message.isExact && fields.group(4).equals("dropped")) {
+        if (fields.group(4).equals("dropped")) {
             message.dropped.add(fields.group(2).isEmpty() ? fields.group(1) : GROUP);
         }
         boolean isTrue =
@@ -258,8 +253,7 @@ public final class SimulatedReceipts implements SimulatedFeature {
                 if (isStopped()) {
                     return;
                 }
-                if (reader.subscribed
-                        && nodes.hasFormat(hasSmallQueues ? FormatVersion.RECEIPT_READERS : FormatVersion.RECEIPTS)) {
+                if (reader.subscribed) {
                     publish();
                 } else {
                     publishLater();
@@ -336,7 +330,7 @@ public final class SimulatedReceipts implements SimulatedFeature {
                 if (isStopped()) {
                     return;
                 }
-                if (reader.subscribed && nodes.hasFormat(FormatVersion.REST_CLAIMS)) {
+                if (reader.subscribed) {
                     inFlight = nextMessage();
                     if (!hasSmallQueues && sent.size() % 2 == 0) {
                         inFlight.delay();

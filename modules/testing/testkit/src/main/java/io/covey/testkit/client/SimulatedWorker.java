@@ -1,6 +1,5 @@
 package io.covey.testkit.client;
 
-import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
 import io.covey.protocol.QoS;
@@ -17,8 +16,6 @@ final class SimulatedWorker extends SimulatedSubscriber {
     private final boolean unsubscribes;
     /** Whether the group must deliver its backlog without this member. */
     private final boolean dispensable;
-    /** Whether the session may still hold messages of format version 8 after an upgrade. */
-    private final boolean hasOldSession;
 
     private QoS requested;
     private Properties properties = Properties.EMPTY;
@@ -39,9 +36,8 @@ final class SimulatedWorker extends SimulatedSubscriber {
         // A group owes messages only while one member stays subscribed, so the first one rarely unsubscribes.
         boolean first = group.workers().get(0).equals(settings);
         this.unsubscribes = scenario.has(Disruption.UNSUBSCRIBES) && (!first || events.chance(0.3));
-        // A session keeps its QoS 2 messages, and at format version 8 also those at QoS 1.
-        this.dispensable = !first && settings.qosMax() == 1 && nodes.hasFormat(FormatVersion.GROUP_LOANS);
-        this.hasOldSession = settings.persistent() && !nodes.hasFormat(FormatVersion.GROUP_LOANS);
+        // A session keeps its QoS 2 messages.
+        this.dispensable = !first && settings.qosMax() == 1;
     }
 
     /** Starts the disruptions. */
@@ -53,11 +49,7 @@ final class SimulatedWorker extends SimulatedSubscriber {
             sometimes(5_000_000, this::resubscribe);
         }
         if (scenario.has(Disruption.REVOCATIONS)) {
-            // A message that was assigned at format version 8 is dropped if its member may not read it.
-            sometimes(
-                    10_000_000,
-                    () -> setMayRead(
-                            !history.mayRead(id) || !nodes.hasFormat(FormatVersion.GROUP_LOANS) || hasOldSession));
+            sometimes(10_000_000, () -> setMayRead(!history.mayRead(id)));
         }
         if (unsubscribes) {
             toggle();

@@ -7,7 +7,6 @@ import io.covey.bucket.batch.RecentBatches;
 import io.covey.bucket.batch.ReplicaPosition;
 import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.bucket.batch.ReplicationStep;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
@@ -43,9 +42,7 @@ final class BackgroundCopies {
 
     /** Copies an owned bucket, and records its tail from now on. */
     Prefetched prefetch(int partition, Bucket bucket, Function<byte[], Bucket> decoder) {
-        if (bucket.format() >= FormatVersion.BACKGROUND_COPIES) {
-            tails.putIfAbsent(partition, new RecentBatches());
-        }
+        tails.putIfAbsent(partition, new RecentBatches());
         byte[] snapshot = bucket.serialize().toByteArray();
         return new Prefetched(bucket.replicaVersion(), () -> decoder.apply(snapshot));
     }

@@ -90,8 +90,7 @@ final class SimulatedExclusion {
                     member.isJoined() ? member.view.stream().map(grid::known) : Stream.of(member);
             return new MemberList(
                     idOf(member.id()),
-                    members.map(each ->
-                                    new MemberList.Entry(idOf(each.id()), "host " + each.process.host(), true, true))
+                    members.map(each -> new MemberList.Entry(idOf(each.id()), "host " + each.process.host(), true))
                             .toList(),
                     hosts.count(),
                     Math.max(grid.rejoinRule.quorum(), grid.backups() + 1),

@@ -545,12 +545,7 @@ public final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient
 
     /** Returns whether all nodes use the newest format version. */
     public boolean isUpgraded() {
-        return hasFormat(FormatVersion.NEWEST);
-    }
-
-    @Override
-    public boolean hasFormat(int version) {
-        return grid.alive().stream().allMatch(member -> member.format() >= version);
+        return grid.alive().stream().allMatch(member -> member.format() == FormatVersion.NEWEST);
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.covey.bucket.model.FormatVersion;
 import io.covey.control.FormatAgreement;
 import io.covey.control.FormatAgreement.Support;
 import io.covey.testkit.check.History;
-import io.covey.testkit.scenario.Release;
 import io.covey.testkit.scenario.Tampering;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -44,24 +43,14 @@ public final class SimulatedReleases {
     }
 
     /**
-     * Returns the format version at which the run of a seed starts. A quarter of the seeds start at that of an earlier
-     * release: just over half of them at the previous one, and the others at each older one in rotation.
+     * Returns the format version at which the run of a seed starts. A quarter of the seeds start at that of the previous
+     * release.
      */
     public static int initialFormat(long seed, Tampering tampering) {
         boolean mixed = tampering == Tampering.NONE
                 ? Math.floorMod(seed, 4) == 3
                 : tampering == Tampering.ABSENT_RELEASE_IGNORED;
-        if (!mixed) {
-            return FormatVersion.NEWEST;
-        }
-        List<Integer> formats = Release.upgradableFormats();
-        int older = formats.size() - 1;
-        if (Math.floorMod(seed, 8) < 4 || Math.floorMod(seed, 128) == 127) {
-            return formats.get(older);
-        }
-        // Each rotation starts one further, because remainders of the seed also choose the workloads.
-        long index = seed / 8;
-        return formats.get(Math.floorMod(index + index / older, older));
+        return mixed ? FormatVersion.OLDEST : FormatVersion.NEWEST;
     }
 
     /** Returns the first seed that upgrades from a format version. */

@@ -17,7 +17,6 @@ import {Facts, useLimit} from '../common/controls.js';
 
 const PER_PAGE = 50;
 const REFRESH_SECONDS = 5;
-const OLD_FORMAT = 409;
 
 /** @type {Record<string, unknown>} */
 const CONDITIONS = {
@@ -80,5 +79,5 @@ export function SharedGroup({parameters: {share = '', filter = ''}}) {
         columns=${group.strategy === 'round-robin' ? COLUMNS : [...COLUMNS, WAITING_COLUMN]} />
       ${group.total > group.members.length && more}<//>`;
   return html`<${Title} text=${t('receivers.sharedGroup')}><a href=${address('groups')}>${t('group.all')}</a><//>
-    ${found.failure?.status === OLD_FORMAT ? html`<${Notice}>${t('group.oldFormat')}<//>` : html`<${Answered} from=${found}>${show}<//>`}`;
+    <${Answered} from=${found}>${show}<//>`;
 }

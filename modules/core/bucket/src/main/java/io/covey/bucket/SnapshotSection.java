@@ -1,0 +1,115 @@
+package io.covey.bucket;
+
+import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.UnknownFormatException;
+import io.covey.protocol.ByteReader;
+import io.covey.protocol.ByteWriter;
+
+/**
+ * The optional sections of a snapshot, each of which follows its tag. The tag 0 and the version of the routes end them.
+ * A tag is the ordinal plus one, so only append constants.
+ */
+enum SnapshotSection {
+    /** The outcomes that are not events yet. */
+    DEFERRED_OUTCOMES {
+        @Override
+        boolean isPresent(BucketState state) {
+            return state.eventLog().hasDroppedBroadcasts()
+                    || !state.spillIndex().deleted().isEmpty();
+        }
+
+        @Override
+        void write(BucketState state, ByteWriter out) {
+            state.eventLog().writeDroppedBroadcasts(out);
+            state.spillIndex().deleted().write(out);
+        }
+
+        @Override
+        void read(BucketState state, ByteReader in) {
+            state.eventLog().readDroppedBroadcasts(in);
+            state.spillIndex().deleted().read(in);
+        }
+    },
+
+    /** The message ids and response locks of REST publishes. */
+    REST_CLAIMS {
+        @Override
+        boolean isPresent(BucketState state) {
+            return !state.messageIds().isEmpty() || !state.responseLocks().isEmpty();
+        }
+
+        @Override
+        void write(BucketState state, ByteWriter out) {
+            state.messageIds().write(out);
+            state.responseLocks().write(out);
+        }
+
+        @Override
+        void read(BucketState state, ByteReader in) {
+            state.messageIds().read(in);
+            state.responseLocks().read(in);
+        }
+    },
+
+    /** The digest of the routes, so that a new owner need not visit every subscription for it. */
+    ROUTE_DIGEST {
+        @Override
+        boolean isPresent(BucketState state) {
+            return true;
+        }
+
+        @Override
+        void write(BucketState state, ByteWriter out) {
+            out.i64(state.index().routes().digest());
+        }
+
+        @Override
+        void read(BucketState state, ByteReader in) {
+            state.index().routes().restoreDigest(in.i64());
+        }
+    };
+
+    private static final int END = 0;
+
+    abstract boolean isPresent(BucketState state);
+
+    abstract void write(BucketState state, ByteWriter out);
+
+    abstract void read(BucketState state, ByteReader in);
+
+    /** Returns the tag. An earlier format has no end tag, so its tags are numbers that no version of the routes reaches. */
+    private long tag(int format) {
+        return format >= FormatVersion.TAGGED_SECTIONS ? ordinal() + 1L : Long.MAX_VALUE - ordinal();
+    }
+
+    /** Writes the sections that are present, and the version of the routes. */
+    static void writeAll(BucketState state, ByteWriter out, int format) {
+        for (SnapshotSection section : values()) {
+            if (section.isPresent(state)) {
+                section.write(state, out.varLong(section.tag(format)));
+            }
+        }
+        if (format >= FormatVersion.TAGGED_SECTIONS) {
+            out.varLong(END);
+        }
+        out.varLong(state.index().routes().version());
+    }
+
+    /** Reads what {@link #writeAll} has written. */
+    static void readAll(BucketState state, ByteReader in, int format) {
+        long next = in.varLong();
+        for (SnapshotSection section : values()) {
+            if (next == section.tag(format)) {
+                section.read(state, in);
+                next = in.varLong();
+            }
+        }
+        if (format >= FormatVersion.TAGGED_SECTIONS) {
+            if (next != END) {
+                throw new UnknownFormatException("a section of a snapshot", (int) next, values().length);
+            }
+            next = in.varLong();
+        }
+        state.index().routes().restoreVersion(next);
+    }
+}
