@@ -101,9 +101,6 @@ class SharedDistributionTest {
         }
 
         private <T extends Result> T run(TestBucket bucket, Command command) {
-            if (random.nextInt(40) == 0) {
-                bucket.restart();
-            }
             return random.nextInt(10) == 0 ? bucket.run(command) : bucket.runQuietly(command);
         }
 

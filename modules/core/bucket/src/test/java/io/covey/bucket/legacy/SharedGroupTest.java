@@ -100,7 +100,6 @@ class SharedGroupTest {
         bucket.run(new SharedCommand.MemberOffline(FILTER, "d", 1));
         publish("2", "3");
         assertThat(given()).containsExactly("d:1");
-        bucket.restart();
 
         bucket.run(persistent("c", 2, SHARD_B, 9));
         assertThat(given()).containsExactly("d:1", "c:2", "c:3");

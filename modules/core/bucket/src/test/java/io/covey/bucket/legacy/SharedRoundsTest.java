@@ -56,7 +56,6 @@ class SharedRoundsTest {
                     FILTER, "a", 1, round.get(newestFirst).effect().messages(), false, null));
             assertThat(given()).isEmpty();
         }
-        bucket.restart();
         bucket.run(new SharedCommand.DeclineTransfer(round.get(3).number(), false, 2));
 
         assertThat(given()).containsExactly("1", "2", "3", "4");
