@@ -162,6 +162,17 @@ public final class ClusterFormat {
         }
     }
 
+    /**
+     * Rejects a cluster that has yet to raise its version, although no node holds it back. Blocks.
+     *
+     * @throws ForeignDirectoryException if that version is too old
+     */
+    public static void checkVersion(IMap<String, Object> registry) {
+        if (registry.get(KEY) instanceof Integer shared && shared < FormatVersion.OLDEST) {
+            throw new ForeignDirectoryException("the cluster writes format version " + shared + RELEASE_THE_HOLD);
+        }
+    }
+
     /** Adopts the version in the cluster map. Blocks. */
     public void join(IMap<String, Object> registry) {
         if (registry.get(KEY) instanceof Integer shared) {

@@ -1,4 +1,5 @@
 package io.covey.cluster;
+import com.hazelcast.map.IMap;
 
 import static io.covey.bucket.model.FormatVersion.NEWEST;
 import static io.covey.bucket.model.FormatVersion.OLDEST;
@@ -93,7 +94,20 @@ class ClusterFormatTest {
 
     @Test
     @Tag("slow")
-    void theVersionRisesWhenTheHoldIsRemovedAndALateHoldIsRejected() {
+    void aClusterThatHasNotRaisedItsVersionYetIsRejected() {
+        try (TestCluster cluster = TestCluster.of(1, 0)) {
+            IMap<String, Object> registry = cluster.members.get(0).node.hazelcast().getMap("registry");
+            registry.set("format-version", OLDEST);
+            ClusterFormat.checkVersion(registry);
+
+            registry.set("format-version", OLDEST - 1);
+            assertThatThrownBy(() -> ClusterFormat.checkVersion(registry))
+                    .isInstanceOf(ForeignDirectoryException.class)
+                    .hasMessageContaining("run covey reload");
+        }
+    }
+
+    @Test @Tag("slow") void theVersionRisesWhenTheHoldIsRemovedAndALateHoldIsRejected() {
         List<ClusterSettings> settings = TestMember.settings(3, 2, 1);
         List<TestMember> members = new ArrayList<>(
                 TestMember.startAll(List.of(settings.get(0), settings.get(1).withFormatLimit(OLDEST))));

@@ -5,7 +5,6 @@ package io.covey.rpc;
  * are mixed during a rolling upgrade, so a record may only gain components, and none may be renamed.
  *
  * @param kind identifies the method between nodes
- *
  */
 public record RpcMethod<Q, R>(String kind, Class<Q> request, Class<R> response) {
     public static final Empty EMPTY = new Empty();

@@ -473,14 +473,6 @@ public final class SessionTable {
         lastEpoch = Math.max(lastEpoch, epoch);
     }
 
-    /** Makes QoS 2 numbers continue from this number. Decodes every session, so call it between batches. */
-    public void skipQos2NumbersTo(long number, long nowMillis) {
-        sessions.scan().filter(peeked -> peeked.durable() != null).forEach(peeked -> {
-            SessionState session = sessions.wake(peeked);
-            Objects.requireNonNull(session.durable()).growingReceipts().skipNumbersTo(number);
-            sessions.encodeIdle(nowMillis);
-        });
-    }
 
     private void put(SessionState session) {
         sessions.add(session);

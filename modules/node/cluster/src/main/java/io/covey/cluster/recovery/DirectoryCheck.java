@@ -1,4 +1,5 @@
 package io.covey.cluster.recovery;
+import io.covey.cluster.ClusterFormat;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
@@ -35,7 +36,8 @@ final class DirectoryCheck {
      *     {@link #checkNode} fails
      */
     void run() {
-        checkNode();
+ checkNode();
+ ClusterFormat.checkVersion(marks);
         if (storage.isRestored() && marks.get(ClusterMaps.FORMATION) != null) {
             throw new ForeignDirectoryException("storage.directory was restored from a backup, but the cluster was"
                     + " formed without it; this node does not join, and its data is unchanged. To use the backup, stop"

@@ -86,7 +86,7 @@ final class SignedSessions {
         if (key.isEmpty()) {
             throw new OidcException(
                     Kind.UNAVAILABLE,
-                    "this node has no key for sessions yet; retry when it is ready and an upgrade is complete");
+                    "this node has no key for sessions yet; retry when it is ready");
         }
         return new SecretMac(key.getBytes(StandardCharsets.UTF_8))
                 .of(settings.sessionContext().getBytes(StandardCharsets.UTF_8));

@@ -126,7 +126,7 @@ public final class TenantRoutes implements Routes, FindingSource {
         TenantReport report = broker.requireServing().tenants();
         if (report == null) {
             throw new ApiException(
-                    RunningBroker.UNAVAILABLE, "the tenants are not measured yet; retry when the node is ready ");
+                    RunningBroker.UNAVAILABLE, "the tenants are not measured yet; retry when the node is ready");
         }
         return report;
     }

@@ -208,17 +208,9 @@ class ClusterRoutesTest {
     }
 
     @Test
-    void reportsTheFormatVersionAlsoForANodeThatDoesNotSendIt() throws Exception {
+    void reportsTheFormatVersion() throws Exception {
         assertThat(ApiJson.read(node(SpillUsage.NONE), NodeFormat.class)).isEqualTo(new NodeFormat(9, 10, "held back"));
 
-        record OlderReport(String state) {}
-        port.clusterRpc.on(
-                new RpcMethod<>("nodes", RpcMethod.Empty.class, OlderReport.class),
-                (request, reply) -> reply.accept(new OlderReport("ready")));
-        NodeStatus older = ApiJson.read(port.get("/api/v1/nodes"), ClusterStatus.class)
-                .nodes()
-                .get(0);
-        assertThat(older.name()).isEqualTo("kitchen");
-        assertThat(older.format()).isEqualTo(new NodeFormat(8, 8, ""));
+        
     }
 }

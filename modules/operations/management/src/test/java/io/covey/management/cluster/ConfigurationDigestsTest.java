@@ -125,10 +125,4 @@ class ConfigurationDigestsTest {
         assertThat(one.snapshot().summary()).isEqualTo(other.snapshot().summary());
     }
 
-    @Test
-    void ignoresTheLogDigestOfAnOlderRelease() {
-        assertThat(ConfigurationDigests.differences(
-                        new TreeMap<>(Map.of("new", Map.of("log.file", ""), "old", Map.of("log.file", "1a2b3c4d")))))
-                .isEmpty();
-    }
 }

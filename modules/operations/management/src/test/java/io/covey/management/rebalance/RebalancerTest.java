@@ -145,8 +145,7 @@ class RebalancerTest {
         automatic.nodes.get(2).silent = true;
 
         assertThat(automatic.start(0))
-                .isEqualTo("cannot rebalance: node n1 is not ready; node n2 is not responding, or runs a release"
-                        + " before 0.2.0");
+                .isEqualTo("cannot rebalance: node n1 is not ready; node n2 is not responding");
         assertThat(automatic.status().missing().nodes()).containsExactly("n2");
     }
 

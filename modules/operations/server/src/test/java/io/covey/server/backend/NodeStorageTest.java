@@ -38,7 +38,7 @@ class NodeStorageTest {
     }
 
     @Test
-    void onlyASalvagedPartitionSkipsOutboxNumbers() throws IOException {
+    void onlyASalvagedPartitionSkipsEpochs() throws IOException {
         try (NodeStorage storage = open("strict")) {
             assertThat(storage.journal().ensureWritten(0, storage.buckets().get(0)))
                     .isTrue();
@@ -54,8 +54,8 @@ class NodeStorageTest {
         try (NodeStorage storage = open("salvage")) {
             List<Bucket> buckets = storage.buckets();
 
-            assertThat(buckets.get(0).state().outbox().lastNumber()).isGreaterThan(Integer.MAX_VALUE);
-            assertThat(buckets.get(1).state().outbox().lastNumber()).isZero();
+            assertThat(buckets.get(0).state().sessions().lastEpoch()).isGreaterThan(Integer.MAX_VALUE);
+            assertThat(buckets.get(1).state().sessions().lastEpoch()).isZero();
         }
     }
 
