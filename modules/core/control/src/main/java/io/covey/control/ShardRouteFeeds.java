@@ -10,7 +10,6 @@ import java.util.List;
 /** Serves the routes of this node's shards to other nodes, from the route table. Confined to the control's event loop. */
 final class ShardRouteFeeds {
     private final long self;
-    private final RouteTableWriter writer;
     private final List<RouteFeed> feeds = new ArrayList<>();
 
     private record OwnShard(ShardAddress address, RouteTableWriter writer) implements RouteFeed.Origin {
@@ -37,7 +36,6 @@ final class ShardRouteFeeds {
 
     ShardRouteFeeds(long self, int shards, RouteTableWriter writer) {
         this.self = self;
-        this.writer = writer;
         for (int index = 0; index < shards; index++) {
             feeds.add(new RouteFeed(new OwnShard(new ShardAddress(self, index), writer)));
         }

@@ -1,5 +1,4 @@
 package io.covey.cluster;
-import com.hazelcast.map.IMap;
 
 import static io.covey.bucket.model.FormatVersion.NEWEST;
 import static io.covey.bucket.model.FormatVersion.OLDEST;
@@ -10,6 +9,7 @@ import com.hazelcast.cluster.Address;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.cluster.impl.MemberImpl;
 import com.hazelcast.config.MemberAttributeConfig;
+import com.hazelcast.map.IMap;
 import io.covey.control.FormatStatus;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -96,7 +96,8 @@ class ClusterFormatTest {
     @Tag("slow")
     void aClusterThatHasNotRaisedItsVersionYetIsRejected() {
         try (TestCluster cluster = TestCluster.of(1, 0)) {
-            IMap<String, Object> registry = cluster.members.get(0).node.hazelcast().getMap("registry");
+            IMap<String, Object> registry =
+                    Replicas.hazelcast(cluster.members.get(0)).getMap("registry");
             registry.set("format-version", OLDEST);
             ClusterFormat.checkVersion(registry);
 
@@ -107,7 +108,9 @@ class ClusterFormatTest {
         }
     }
 
-    @Test @Tag("slow") void theVersionRisesWhenTheHoldIsRemovedAndALateHoldIsRejected() {
+    @Test
+    @Tag("slow")
+    void theVersionRisesWhenTheHoldIsRemovedAndALateHoldIsRejected() {
         List<ClusterSettings> settings = TestMember.settings(3, 2, 1);
         List<TestMember> members = new ArrayList<>(
                 TestMember.startAll(List.of(settings.get(0), settings.get(1).withFormatLimit(OLDEST))));

@@ -473,7 +473,6 @@ public final class SessionTable {
         lastEpoch = Math.max(lastEpoch, epoch);
     }
 
-
     private void put(SessionState session) {
         sessions.add(session);
         countForTenant(session, 1);

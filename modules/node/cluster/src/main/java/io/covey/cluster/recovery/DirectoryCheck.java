@@ -1,8 +1,8 @@
 package io.covey.cluster.recovery;
-import io.covey.cluster.ClusterFormat;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
+import io.covey.cluster.ClusterFormat;
 import io.covey.cluster.ClusterMaps;
 import io.covey.cluster.ClusterSettings;
 import io.covey.cluster.ClusterStorage;
@@ -36,8 +36,8 @@ final class DirectoryCheck {
      *     {@link #checkNode} fails
      */
     void run() {
- checkNode();
- ClusterFormat.checkVersion(marks);
+        checkNode();
+        ClusterFormat.checkVersion(marks);
         if (storage.isRestored() && marks.get(ClusterMaps.FORMATION) != null) {
             throw new ForeignDirectoryException("storage.directory was restored from a backup, but the cluster was"
                     + " formed without it; this node does not join, and its data is unchanged. To use the backup, stop"

@@ -84,9 +84,7 @@ final class SignedSessions {
     private byte[] key() {
         String key = clusterKey.get();
         if (key.isEmpty()) {
-            throw new OidcException(
-                    Kind.UNAVAILABLE,
-                    "this node has no key for sessions yet; retry when it is ready");
+            throw new OidcException(Kind.UNAVAILABLE, "this node has no key for sessions yet; retry when it is ready");
         }
         return new SecretMac(key.getBytes(StandardCharsets.UTF_8))
                 .of(settings.sessionContext().getBytes(StandardCharsets.UTF_8));

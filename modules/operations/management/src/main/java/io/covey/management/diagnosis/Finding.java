@@ -308,7 +308,10 @@ public enum Finding {
             "Specify a topic to check whether the client receives it."),
 
     // Supporting findings, which are never the verdict.
-    GROUP_UNKNOWN(Result.UNKNOWN, "The state of the group {filter} is unknown: a partition is unavailable, or the group is still being converted after an upgrade from Covey 0.1.", ""),
+    GROUP_UNKNOWN(
+            Result.UNKNOWN,
+            "The state of the group {filter} is unknown: a partition is unavailable, or the group is still being converted after an upgrade from Covey 0.1.",
+            ""),
     CONNECTED(Result.OK, "{client} is connected to node {node} from {address}."),
     SUBSCRIBED(Result.OK, "The subscription to {filter} (QoS {qos}) matches the topic."),
     MAY_PUBLISH(Result.OK, "The ACL allows the client to publish to the topic."),

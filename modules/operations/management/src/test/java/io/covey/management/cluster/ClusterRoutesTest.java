@@ -2,9 +2,7 @@ package io.covey.management.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.covey.api.ClusterApi.ClusterStatus;
 import io.covey.api.ClusterApi.NodeFormat;
-import io.covey.api.ClusterApi.NodeStatus;
 import io.covey.api.binding.ApiJson;
 import io.covey.broker.Node;
 import io.covey.broker.rpc.ScatterGatherResult;
@@ -20,7 +18,6 @@ import io.covey.management.history.LoadHistory;
 import io.covey.management.query.RunningBroker;
 import io.covey.observability.SpillUsage;
 import io.covey.rpc.ClusterRpc;
-import io.covey.rpc.RpcMethod;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;
@@ -210,7 +207,5 @@ class ClusterRoutesTest {
     @Test
     void reportsTheFormatVersion() throws Exception {
         assertThat(ApiJson.read(node(SpillUsage.NONE), NodeFormat.class)).isEqualTo(new NodeFormat(9, 10, "held back"));
-
-        
     }
 }

@@ -124,5 +124,4 @@ class ConfigurationDigestsTest {
         assertThat(differences(one, other)).isEmpty();
         assertThat(one.snapshot().summary()).isEqualTo(other.snapshot().summary());
     }
-
 }

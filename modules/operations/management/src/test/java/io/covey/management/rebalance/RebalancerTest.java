@@ -144,8 +144,7 @@ class RebalancerTest {
         automatic.nodes.get(1).ready = false;
         automatic.nodes.get(2).silent = true;
 
-        assertThat(automatic.start(0))
-                .isEqualTo("cannot rebalance: node n1 is not ready; node n2 is not responding");
+        assertThat(automatic.start(0)).isEqualTo("cannot rebalance: node n1 is not ready; node n2 is not responding");
         assertThat(automatic.status().missing().nodes()).containsExactly("n2");
     }
 

@@ -54,8 +54,8 @@ class NodeStorageTest {
         try (NodeStorage storage = open("salvage")) {
             List<Bucket> buckets = storage.buckets();
 
-            assertThat(buckets.get(0).state().sessions().lastEpoch()).isGreaterThan(Integer.MAX_VALUE);
-            assertThat(buckets.get(1).state().sessions().lastEpoch()).isZero();
+            assertThat(buckets.get(0).state().lastEpoch()).isGreaterThan(Integer.MAX_VALUE);
+            assertThat(buckets.get(1).state().lastEpoch()).isZero();
         }
     }
 
