@@ -194,6 +194,18 @@ public final class ClusterStorage {
         }
     }
 
+    /** Returns whether this member's disk may have lost confirmed batches in a power failure. */
+    public boolean mayLackWrites() {
+        return directory != null && directory.mayLackWrites();
+    }
+
+    /** Records on disk that every partition has all its replicas again, so that this disk is complete. Blocks. */
+    public void recordCaughtUp() {
+        if (directory != null) {
+            directory.recordCaughtUp();
+        }
+    }
+
     /** Returns the size that {@link #recordAgreed} last recorded, or 0. */
     public long agreed() {
         return directory == null ? 0 : directory.agreed();

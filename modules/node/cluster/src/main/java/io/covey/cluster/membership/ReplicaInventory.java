@@ -20,9 +20,16 @@ import java.util.TreeSet;
  * @param agreed the {@link AgreedSize} recorded on the disk, or 0
  * @param left whether the node was drained. Other members then have the same or newer data, so the inventory is ignored
  * @param timeMillis the latest timestamp in the replicas, or 0 if there are none
+ * @param mayLackWrites whether the disk may have lost confirmed batches in a power failure
  */
 public record ReplicaInventory(
-        String formation, List<Long> nodes, List<Copy> copies, long agreed, boolean left, long timeMillis) {
+        String formation,
+        List<Long> nodes,
+        List<Copy> copies,
+        long agreed,
+        boolean left,
+        long timeMillis,
+        boolean mayLackWrites) {
     private static final int CAPACITY = 1024;
 
     /**
@@ -61,12 +68,18 @@ public record ReplicaInventory(
             }
         }
         return new ReplicaInventory(
-                storage.formation(), List.copyOf(nodes), copies, storage.agreed(), storage.hasLeft(), timeMillis);
+                storage.formation(),
+                List.copyOf(nodes),
+                copies,
+                storage.agreed(),
+                storage.hasLeft(),
+                timeMillis,
+                storage.mayLackWrites());
     }
 
     /** Returns this inventory as that of a drained node. */
     public ReplicaInventory asDrained() {
-        return new ReplicaInventory(formation, nodes, copies, agreed, true, timeMillis);
+        return new ReplicaInventory(formation, nodes, copies, agreed, true, timeMillis, mayLackWrites);
     }
 
     /** Returns whether the disk has data but belongs to no formation, which is how {@code covey restore} leaves it. */
@@ -104,7 +117,7 @@ public record ReplicaInventory(
         out.string(formation);
         ListCodec.write(nodes, ByteWriter::i64, out);
         ListCodec.write(copies, (to, copy) -> copy.version().write(to.u8(copy.state())), out);
-        out.i64(agreed).bool(left).i64(timeMillis);
+        out.i64(agreed).bool(left).i64(timeMillis).bool(mayLackWrites);
         return out.toByteArray();
     }
 
@@ -113,6 +126,8 @@ public record ReplicaInventory(
         String formation = in.string();
         List<Long> nodes = ListCodec.read(in, ByteReader::i64);
         List<Copy> copies = ListCodec.read(in, each -> new Copy(each.u8(), BucketVersion.read(each)));
-        return new ReplicaInventory(formation, nodes, copies, in.i64(), in.bool(), in.i64());
+        // Covey 0.5 neither writes nor reads the last field.
+        return new ReplicaInventory(
+                formation, nodes, copies, in.i64(), in.bool(), in.i64(), in.remaining() > 0 && in.bool());
     }
 }

@@ -26,6 +26,7 @@ import io.covey.cluster.membership.MemberAddresses;
 import io.covey.cluster.placement.ZonePolicy;
 import io.covey.cluster.recovery.Formation;
 import io.covey.cluster.recovery.LostPartitionRecovery;
+import io.covey.cluster.recovery.PowerLossWait;
 import io.covey.cluster.replication.HazelcastBuckets;
 import io.covey.cluster.replication.PartitionHost;
 import io.covey.cluster.replication.ReplicaCheck;
@@ -175,6 +176,7 @@ public final class ClusterNode {
                 nodeId,
                 earlier -> onThread(() -> formed(earlier)),
                 foreign -> haltSwitch.halt(String.valueOf(foreign.getMessage()), foreign));
+        replicas = new ReplicaCheck(buckets, host);
         recovery = new LostPartitionRecovery(
                 buckets,
                 membership,
@@ -183,8 +185,8 @@ public final class ClusterNode {
                 nodeId,
                 gone -> onThread(() -> membership.earlier(gone)),
                 () -> onThread(this::startIfRecovered),
-                formation);
-        replicas = new ReplicaCheck(buckets, host);
+                formation,
+                replicas);
         replicaWatch = new PeriodicTask("covey-replicas", REPLICA_POLL_MILLIS, unlessExcluded(replicas::checkOwned));
         layout = new LayoutMonitor(buckets, host, membership::agreedNodes);
         host.chunkExchange().use(layout);
@@ -574,6 +576,11 @@ public final class ClusterNode {
      */
     public int lostPartitions() {
         return recovery.lost();
+    }
+
+    /** Returns which disks the lost partitions wait for after a power failure, or null. Thread-safe. */
+    public @Nullable PowerLossWait powerLossWait() {
+        return recovery.powerLossWait();
     }
 
     /** Returns the number of partitions that this member owns. Thread-safe. */

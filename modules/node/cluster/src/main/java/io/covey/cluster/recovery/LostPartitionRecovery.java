@@ -16,6 +16,7 @@ import io.covey.cluster.membership.AgreedSize;
 import io.covey.cluster.membership.HazelcastMembership;
 import io.covey.cluster.membership.ReplicaInventory;
 import io.covey.cluster.replication.HazelcastBuckets;
+import io.covey.cluster.replication.ReplicaCheck;
 import io.covey.protocol.pacing.LogThrottle;
 import io.covey.storage.RecoveredReplica;
 import java.util.ArrayList;
@@ -43,6 +44,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>If a partition has no bucket at all, the oldest member chooses the replica to use. It waits until enough members
  * are present that one of them must have the newest: all known members minus the required backup count (ADR 0011).
+ * A disk that may have lost writes in a power failure counts only once no member is missing.
  */
 public final class LostPartitionRecovery {
     private static final String INVENTORY_PREFIX = "lost/inventory/";
@@ -84,8 +86,10 @@ public final class LostPartitionRecovery {
     private final RecoveredReplicas recovered;
     private final RecoveryPoints points;
     private final Voters voters;
+    private final AwaitedDisks awaited;
     private final Runnable counting;
     private final Formation formation;
+    private final ReplicaCheck replicas;
     /** The number of split-brain merges that this member has started. */
     private final AtomicInteger merges = new AtomicInteger();
 
@@ -107,6 +111,7 @@ public final class LostPartitionRecovery {
     private @Nullable UUID publishedAs;
     private final LogThrottle statusLog = new LogThrottle(TimeUnit.MILLISECONDS.toNanos(REPORT_MILLIS));
     private volatile int lost;
+    private volatile @Nullable PowerLossWait powerLossWait;
 
     /**
      * @param departed receives the incarnations that a recovered bucket refers to and that are no longer members
@@ -121,11 +126,14 @@ public final class LostPartitionRecovery {
             String nodeId,
             Consumer<List<Long>> departed,
             Runnable counting,
-            Formation formation) {
+            Formation formation,
+            ReplicaCheck replicas) {
+        this.replicas = replicas;
         this.formation = formation;
         this.recovered = new RecoveredReplicas(buckets, storage);
         this.counting = counting;
         this.hazelcast = buckets.member();
+        this.awaited = new AwaitedDisks(hazelcast);
         this.points = new RecoveryPoints(hazelcast);
         this.voters = new Voters(hazelcast, settings, storage);
         membership.beforeEachView(this::recordQuorum);
@@ -237,6 +245,11 @@ public final class LostPartitionRecovery {
         marks.delete(NAME_PREFIX + node);
     }
 
+    /** Ends a {@link PowerLossWait} for a node, and returns whether lost partitions were waiting for it. Blocks. */
+    public boolean abandon(String node) {
+        return awaited.abandon(node);
+    }
+
     /** Returns the names of the nodes whose disks a recovery waits for. Blocks. */
     public List<String> knownDisks() {
         return marks.keySet().stream()
@@ -259,6 +272,11 @@ public final class LostPartitionRecovery {
         return lost;
     }
 
+    /** Returns which disks the lost partitions wait for after a power failure, or null. Thread-safe. */
+    public @Nullable PowerLossWait powerLossWait() {
+        return lost > 0 ? powerLossWait : null;
+    }
+
     private void runOnce() throws InterruptedException {
         int merge = merges.get();
         if (merging || !counts() && !formation.mayStay()) {
@@ -273,7 +291,10 @@ public final class LostPartitionRecovery {
         if (broughtAfter == merge) {
             voters.publish(self, true); // each time, because a split brain can lose entries
         }
-        if (!leads && counts() && self.equals(publishedAs) && recovered.isEmpty()) {
+        if (!leads) {
+            powerLossWait = null;
+        }
+        if (!leads && counts() && self.equals(publishedAs) && recovered.isEmpty() && !storage.mayLackWrites()) {
             lost = 0;
             return;
         }
@@ -297,6 +318,11 @@ public final class LostPartitionRecovery {
         }
         publishInventory(self);
         if (found.missing().isEmpty()) {
+            powerLossWait = null;
+            if (leads) {
+                awaited.clear();
+            }
+            recordIfCaughtUp(self);
             return;
         }
         if (leads) {
@@ -304,6 +330,18 @@ public final class LostPartitionRecovery {
         }
         if (marks.get(PLAN) instanceof byte[] plan) {
             restore(found.missing(), RecoveryPlan.read(plan));
+        }
+    }
+
+    /** Counts this disk as complete again. Until the backups are rebuilt, a write that it lost may have one copy. */
+    private void recordIfCaughtUp(UUID self) throws InterruptedException {
+        if (storage.mayLackWrites()
+                && counts()
+                && replicas.behind().isEmpty()
+                && recovered.poll().missing().isEmpty()) { // the replica check ignores a partition without a bucket
+            storage.recordCaughtUp();
+            publishInventory(self);
+            LOG.info("all partitions are replicated again after this node's power loss");
         }
     }
 
@@ -407,7 +445,7 @@ public final class LostPartitionRecovery {
             Map<String, ReplicaInventory> all = inventories.all();
             RecoveryPlan.Rules rules = rules();
             Map<String, ReplicaInventory> counted = RecoveryPlan.counted(all);
-            requireEnough(counted.size(), all.size() - counted.size(), rules);
+            requireEnough(counted, all.size() - counted.size(), rules);
             for (int partition : missing) {
                 try {
                     sources[partition] = source(counted, partition, rules);
@@ -453,15 +491,23 @@ public final class LostPartitionRecovery {
                 recoveryOverride.salvage());
     }
 
-    private static void requireEnough(int here, int drained, RecoveryPlan.Rules rules)
+    private void requireEnough(Map<String, ReplicaInventory> counted, int drained, RecoveryPlan.Rules rules)
             throws RecoveryPlan.NotReadyException {
+        int here = counted.size();
+        int lacking = RecoveryPlan.lackingWrites(counted);
         int needed = rules.recoveryMembers() > 0
                 ? rules.membersNeeded()
                 : Math.max(1, rules.expectedMembers() - rules.backupsRequired());
         if (here < needed) {
+            powerLossWait = null;
             throw new RecoveryPlan.NotReadyException(here + " of " + needed
                     + " nodes required for recovery are present" + RecoveryPlan.drained(drained)
-                    + RecoveryPlan.remedy(here, rules));
+                    + RecoveryPlan.remedy(here, lacking, rules));
+        }
+        PowerLossWait wait = awaited.find(counted, knownDisks(), rules);
+        powerLossWait = wait;
+        if (wait != null) {
+            throw new RecoveryPlan.NotReadyException(wait.describe() + RecoveryPlan.remedy(here, lacking, rules));
         }
     }
 

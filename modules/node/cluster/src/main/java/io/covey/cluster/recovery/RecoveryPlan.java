@@ -61,6 +61,20 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
         int membersNeeded() {
             return recoveryMembers == 0 ? expectedMembers : Math.min(recoveryMembers, expectedMembers);
         }
+
+        /**
+         * Returns whether a missing member may have the only copy of an acknowledged message, because the other replicas
+         * lost it in a power failure. Returns false if the operator has accepted a loss.
+         *
+         * @param present how many members are present
+         * @param lackingWrites how many of them may have lost writes
+         */
+        boolean awaitsBetterDisk(int present, int lackingWrites) {
+            int missing = expectedMembers - present;
+            boolean overridden = salvage || recoveryMembers > 0;
+            // [durable before ack]
+            return !overridden && missing > 0 && lackingWrites > 0 && missing + lackingWrites > backupsRequired;
+        }
     }
 
     /**
@@ -81,6 +95,10 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
                     + rules.expectedMembers() + " nodes when it stopped, and only " + available
                     + " of them are among its "
                     + wantedNodes + " replicas; scale it to its previous size, and down afterwards");
+        }
+        Map<String, ReplicaInventory> counted = counted(inventories);
+        if (counted.size() >= available) {
+            requireCompleteDisks(counted, rules);
         }
         return of(
                 inventories,
@@ -119,8 +137,9 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
             throw new NotReadyException("recovery waits for the members that hold the data: " + here + " of "
                     + rules.membersNeeded() + " are present" + (empty == 0 ? "" : ", " + empty + " with an empty disk")
                     + drained(inventories.size() - counted.size())
-                    + remedy(holders, rules));
+                    + remedy(holders, lackingWrites(counted), rules));
         }
+        requireCompleteDisks(counted, rules);
         List<String> sources = new ArrayList<>();
         Set<Long> earlier = new TreeSet<>();
         for (ReplicaInventory inventory : inventories.values()) {
@@ -132,6 +151,24 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
         return new RecoveryPlan(formation, sources, List.copyOf(earlier));
     }
 
+    private static void requireCompleteDisks(Map<String, ReplicaInventory> counted, Rules rules)
+            throws NotReadyException {
+        int holders = holders(counted);
+        int lacking = lackingWrites(counted);
+        if (rules.awaitsBetterDisk(holders, lacking)) {
+            throw new NotReadyException("recovery waits for the members that hold the data: " + holders + " of "
+                    + rules.expectedMembers() + " are present with their disks, and " + lacking
+                    + " of those may have lost writes in a power failure" + remedy(holders, lacking, rules));
+        }
+    }
+
+    /** Returns how many of these disks may have lost confirmed batches in a power failure. */
+    static int lackingWrites(Map<String, ReplicaInventory> counted) {
+        return (int) counted.values().stream()
+                .filter(disk -> disk.mayLackWrites() && !disk.formation().isEmpty())
+                .count();
+    }
+
     /** Returns whether the disks have data from before their cluster first served, but lack some partition. */
     private static boolean isPartlyRestored(Map<String, ReplicaInventory> disks, int partitions) {
         return disks.values().stream().allMatch(disk -> disk.agreed() == 0 && !disk.left())
@@ -141,16 +178,22 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
     }
 
     /** Returns the advice for missing members, which says whether {@code cluster.recovery-members} loses data. */
-    static String remedy(int holders, Rules rules) {
+    static String remedy(int holders, int lackingWrites, Rules rules) {
         int missing = rules.expectedMembers() - holders;
         String start = "; start the missing members";
         if (holders == 0) {
             return start;
         }
-        return start + ". If they are permanently lost, cluster.recovery-members=" + holders + " continues without them"
-                + (missing <= rules.backupsRequired()
-                        ? " and loses no data, since every partition has a replica here"
-                        : " and LOSES DATA: the sessions and acknowledged messages that only the missing members have");
+        String override = start + ". If they are permanently lost, cluster.recovery-members=" + holders
+                + " continues without them";
+        if (missing > rules.backupsRequired()) {
+            return override
+                    + " and LOSES DATA: the sessions and acknowledged messages that only the missing members have";
+        }
+        return override
+                + (missing + lackingWrites > rules.backupsRequired()
+                        ? " and may LOSE DATA: the messages that were acknowledged just before the power failure"
+                        : " and loses no data, since every partition has a replica here");
     }
 
     /** Excludes drained nodes. One that has returned must not count in place of a missing member. */

@@ -98,6 +98,9 @@ public final class NodeRemoval {
         require(
                 members.size() >= needed,
                 members.size() + " nodes are running, and " + needed + " are needed for all replicas");
+        require(
+                !recovery.abandon(node),
+                "the partitions that waited for its disk now recover without it; retry when their replicas are rebuilt");
         requireSettled(members);
 
         require(

@@ -402,7 +402,8 @@ class LostBucketsTest {
         Path outdated = Files.createDirectory(disks.resolve("outdated"));
         Awaitility.await().until(() -> filesOf(backup).stream().noneMatch(name -> name.endsWith(".new")));
         for (String name : filesOf(backup)) {
-            if (name.matches("covey.node|.*seg|.*snap")) {
+            // With its boot id, the copy does not look like a disk that has lost power.
+            if (name.matches("covey.node|covey.boot|.*seg|.*snap")) {
                 Files.copy(diskOf(backup).resolve(name), outdated.resolve(name));
             }
         }

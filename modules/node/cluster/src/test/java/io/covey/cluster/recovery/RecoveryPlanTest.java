@@ -7,6 +7,7 @@ import io.covey.bucket.model.BucketVersion;
 import io.covey.cluster.membership.AgreedSize;
 import io.covey.cluster.membership.ReplicaInventory;
 import io.covey.cluster.membership.ReplicaInventory.Copy;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +22,9 @@ class RecoveryPlanTest {
     private final Map<String, ReplicaInventory> disks = new LinkedHashMap<>();
 
     private void disk(String node, String formation, Copy... copies) {
-        disks.put(node, new ReplicaInventory(formation, List.of((long) node.charAt(0)), List.of(copies), 0, false, 0));
+        disks.put(
+                node,
+                new ReplicaInventory(formation, List.of((long) node.charAt(0)), List.of(copies), 0, false, 0, false));
     }
 
     private static Copy sound(long generation, long number) {
@@ -55,6 +58,49 @@ class RecoveryPlanTest {
         assertThat(RecoveryPlan.of(disks, 1, THREE, 2).sources()).containsExactly("b");
         assertThatThrownBy(() -> RecoveryPlan.of(disks, 1, new RecoveryPlan.Rules(4, 0, 1, false), 2))
                 .hasMessageContainingAll("had 4 nodes when it stopped", "scale it to its previous size");
+    }
+
+    private void diskAfterPowerLoss(String node, Copy copy) {
+        disks.put(node, new ReplicaInventory("f", List.of(), List.of(copy), 1, false, 0, true));
+    }
+
+    @Test // [durable before ack]
+    void aDiskThatLostPowerDoesNotStandInForAMissingOne() throws Exception {
+        diskAfterPowerLoss("a", sound(1, 5));
+        disk("c", "f", ABSENT);
+
+        assertThatThrownBy(() -> RecoveryPlan.of(disks, 1, THREE))
+                .hasMessageContainingAll("2 of 3 are present", "recovery-members=2", "may LOSE DATA");
+        assertThatThrownBy(() -> RecoveryPlan.of(disks, 1, THREE, 2))
+                .as("scaled down")
+                .hasMessageContaining("1 of those may have lost writes in a power failure");
+        disk("new", "", ABSENT);
+        assertThatThrownBy(() -> RecoveryPlan.of(disks, 1, THREE)).hasMessageContaining("in a power failure");
+
+        assertThat(RecoveryPlan.of(disks, 1, TWO_ARE_ENOUGH).sources()).containsExactly("a");
+        assertThat(RecoveryPlan.of(disks, 1, SALVAGE).sources()).containsExactly("a");
+        assertThat(RecoveryPlan.of(disks, 1, new RecoveryPlan.Rules(3, 0, 2, false))
+                        .sources())
+                .as("a third replica is complete")
+                .containsExactly("a");
+    }
+
+    @Test
+    void disksThatAllLostPowerAreUsedOnceNoneIsMissing() throws Exception {
+        diskAfterPowerLoss("a", sound(1, 5));
+        diskAfterPowerLoss("b", sound(1, 6));
+        diskAfterPowerLoss("c", ABSENT);
+
+        assertThat(RecoveryPlan.of(disks, 1, THREE, 3).sources()).containsExactly("b");
+    }
+
+    @Test
+    void anInventoryOfThePreviousReleaseCountsAsComplete() {
+        diskAfterPowerLoss("a", sound(1, 5));
+        byte[] bytes = disks.get("a").toBytes();
+
+        assertThat(ReplicaInventory.read(Arrays.copyOf(bytes, bytes.length - 1)).mayLackWrites())
+                .isFalse();
     }
 
     @Test
@@ -113,7 +159,7 @@ class RecoveryPlanTest {
     @Test
     void whatADiskHoldsIsReadAsItWasWritten() {
         ReplicaInventory inventory = new ReplicaInventory(
-                "f", List.of(5L, -7L), List.of(ABSENT, sound(3, 4), damaged(1, 2)), 77, true, 1_800_000_000_000L);
+                "f", List.of(5L, -7L), List.of(ABSENT, sound(3, 4), damaged(1, 2)), 77, true, 1_800_000_000_000L, true);
 
         assertThat(ReplicaInventory.read(inventory.toBytes())).isEqualTo(inventory);
         assertThat(inventory.isEmpty()).isFalse();
@@ -176,8 +222,8 @@ class RecoveryPlanTest {
     @Test
     void aNodeThatWasDrainedIsNotCountedAndItsCopiesAreNotUsed() throws Exception {
         disk("a", "f", sound(1, 5), ABSENT);
-        disks.put("drained", new ReplicaInventory("f", List.of(7L), List.of(sound(1, 6), ABSENT), 0, true, 0));
-        disks.put("too", new ReplicaInventory("f", List.of(8L), List.of(ABSENT, ABSENT), 0, true, 0));
+        disks.put("drained", new ReplicaInventory("f", List.of(7L), List.of(sound(1, 6), ABSENT), 0, true, 0, false));
+        disks.put("too", new ReplicaInventory("f", List.of(8L), List.of(ABSENT, ABSENT), 0, true, 0, false));
 
         assertThatThrownBy(() -> RecoveryPlan.of(disks, 2, THREE))
                 .hasMessageStartingWith(
@@ -196,7 +242,7 @@ class RecoveryPlanTest {
     @Test
     void nodesWithEmptyDisksDoNotStandForThoseThatHoldTheData() throws Exception {
         long three = new AgreedSize.VersionedSize(1, 3).encoded();
-        disks.put("a", new ReplicaInventory("f", List.of(), List.of(sound(1, 5), ABSENT), three, false, 0));
+        disks.put("a", new ReplicaInventory("f", List.of(), List.of(sound(1, 5), ABSENT), three, false, 0, false));
         disk("new", "", ABSENT, ABSENT);
         disk("newer", "", ABSENT, ABSENT);
 
@@ -204,7 +250,7 @@ class RecoveryPlanTest {
                 .hasMessageStartingWith(
                         "recovery waits for the members that hold the data: 1 of 3 are present, 2 with an empty disk;")
                 .hasMessageContaining("cluster.recovery-members=1 continues without them and LOSES DATA");
-        disks.put("b", new ReplicaInventory("f", List.of(), List.of(ABSENT, sound(1, 3)), three, false, 0));
+        disks.put("b", new ReplicaInventory("f", List.of(), List.of(ABSENT, sound(1, 3)), three, false, 0, false));
         assertThat(RecoveryPlan.of(disks, 2, THREE).sources())
                 .as("all but one, and each partition has a copy on two")
                 .containsExactly("a", "b");

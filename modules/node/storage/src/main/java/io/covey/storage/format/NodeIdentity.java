@@ -27,6 +27,7 @@ import java.util.Map;
  * @param lastQuorum the member ids of the last quorum in which the node voted, separated by commas; may be empty
  * @param removed the dead nodes that were removed from the cluster, in the cluster layer's encoding; may be empty
  * @param clockHistory the offsets of the system clock before {@code clockAhead}, encoded; may be empty
+ * @param unsynced whether the device may lack confirmed writes; not recorded by a standalone node
  */
 public record NodeIdentity(
         String node,
@@ -39,14 +40,15 @@ public record NodeIdentity(
         int format,
         String lastQuorum,
         String removed,
-        String clockHistory) {
+        String clockHistory,
+        UnsyncedWrites unsynced) {
     public static final String FILE = FileNames.IDENTITY;
 
     private static final String HEAD = "covey-storage ";
 
     /** Creates the identity of a node that has not joined a cluster yet. */
     public NodeIdentity(String node, String cluster, int partitions) {
-        this(node, cluster, partitions, "", 0, false, 0, FormatVersion.OLDEST, "", "", "");
+        this(node, cluster, partitions, "", 0, false, 0, FormatVersion.OLDEST, "", "", "", UnsyncedWrites.NONE);
     }
 
     public NodeIdentity formedAs(String newFormation) {
@@ -61,7 +63,8 @@ public record NodeIdentity(
                 format,
                 lastQuorum,
                 removed,
-                clockHistory);
+                clockHistory,
+                unsynced);
     }
 
     public NodeIdentity agreedOn(long size) {
@@ -76,7 +79,8 @@ public record NodeIdentity(
                 format,
                 lastQuorum,
                 removed,
-                clockHistory);
+                clockHistory,
+                unsynced);
     }
 
     public NodeIdentity withDrained(boolean drained) {
@@ -91,12 +95,24 @@ public record NodeIdentity(
                 format,
                 lastQuorum,
                 removed,
-                clockHistory);
+                clockHistory,
+                unsynced);
     }
 
     public NodeIdentity withClockAhead(long millis, String history) {
         return new NodeIdentity(
-                node, cluster, partitions, formation, agreed, left, millis, format, lastQuorum, removed, history);
+                node,
+                cluster,
+                partitions,
+                formation,
+                agreed,
+                left,
+                millis,
+                format,
+                lastQuorum,
+                removed,
+                history,
+                unsynced);
     }
 
     public NodeIdentity withFormat(int version) {
@@ -111,12 +127,24 @@ public record NodeIdentity(
                 version,
                 lastQuorum,
                 removed,
-                clockHistory);
+                clockHistory,
+                unsynced);
     }
 
     public NodeIdentity withLastQuorum(String members) {
         return new NodeIdentity(
-                node, cluster, partitions, formation, agreed, left, clockAhead, format, members, removed, clockHistory);
+                node,
+                cluster,
+                partitions,
+                formation,
+                agreed,
+                left,
+                clockAhead,
+                format,
+                members,
+                removed,
+                clockHistory,
+                unsynced);
     }
 
     public NodeIdentity withRemoved(String nodes) {
@@ -131,7 +159,24 @@ public record NodeIdentity(
                 format,
                 lastQuorum,
                 nodes,
-                clockHistory);
+                clockHistory,
+                unsynced);
+    }
+
+    public NodeIdentity withUnsynced(UnsyncedWrites writes) {
+        return new NodeIdentity(
+                node,
+                cluster,
+                partitions,
+                formation,
+                agreed,
+                left,
+                clockAhead,
+                format,
+                lastQuorum,
+                removed,
+                clockHistory,
+                writes);
     }
 
     public void write(Disk disk) throws IOException {
@@ -141,6 +186,7 @@ public record NodeIdentity(
                 + (clockAhead == 0 ? "" : "\nclock-ahead=" + clockAhead)
                 + (clockHistory.isEmpty() ? "" : "\nclock-history=" + clockHistory)
                 + (lastQuorum.isEmpty() ? "" : "\nlast-quorum=" + lastQuorum)
+                + (unsynced == UnsyncedWrites.NONE ? "" : "\nunsynced=" + unsynced)
                 + (removed.isEmpty() ? "" : "\nremoved=" + removed) + "\n";
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         String sum = String.format("crc32c=%08x%n", LogFormat.crc(bytes, 0, bytes.length));
@@ -194,7 +240,8 @@ public record NodeIdentity(
                 format,
                 values.getOrDefault("last-quorum", ""),
                 values.getOrDefault("removed", ""),
-                values.getOrDefault("clock-history", ""));
+                values.getOrDefault("clock-history", ""),
+                UnsyncedWrites.valueOf(values.getOrDefault("unsynced", "NONE")));
     }
 
     private static int readFormat(Disk disk, String version) {

@@ -492,6 +492,11 @@ public final class Recovery implements LogReader.Visitor {
         return cache == PageCacheState.DISTRUSTED;
     }
 
+    /** Returns whether the files have everything that the previous process wrote, synced or not. */
+    boolean hasCacheSurvived() {
+        return cache == PageCacheState.SAME;
+    }
+
     /** Syncs the snapshots in use that were not synced yet. */
     void syncSnapshots() throws IOException {
         for (PartitionState partition : partitions) {

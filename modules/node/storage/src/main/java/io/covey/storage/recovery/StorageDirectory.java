@@ -4,6 +4,7 @@ import io.covey.bucket.Bucket;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.UnknownFormatException;
+import io.covey.storage.Durability;
 import io.covey.storage.FileNames;
 import io.covey.storage.LogFormat;
 import io.covey.storage.RecoveredReplica;
@@ -20,6 +21,7 @@ import io.covey.storage.disk.PageCacheState;
 import io.covey.storage.format.FileManifest;
 import io.covey.storage.format.NodeIdentity;
 import io.covey.storage.format.SnapshotFile;
+import io.covey.storage.format.UnsyncedWrites;
 import io.covey.storage.log.DiskJournal;
 import io.covey.storage.log.PartitionFiles;
 import io.covey.storage.log.SegmentLog;
@@ -58,6 +60,12 @@ public final class StorageDirectory {
 
     /** Null until {@link #begin}. */
     private volatile @Nullable DiskReserve reserve;
+
+    /** What {@link NodeIdentity#unsynced} is at this run's durability, unless earlier writes were lost. */
+    private volatile UnsyncedWrites whileRunning = UnsyncedWrites.NONE;
+
+    /** Guarded by {@code this}. */
+    private boolean closed;
 
     private StorageDirectory(Disk disk, boolean isNew, NodeIdentity identity) {
         this.disk = disk;
@@ -319,6 +327,8 @@ public final class StorageDirectory {
             long cut = running.log().truncateTail();
             onDevice = onDevice && sync(running::syncSnapshots);
 
+            // This must precede the new boot id, which erases the evidence of a reboot.
+            recordUnsynced(settings.durability(), onDevice && running.hasCacheSurvived());
             if (onDevice) {
                 PageCacheState.write(disk);
             } else {
@@ -339,7 +349,7 @@ public final class StorageDirectory {
             }
             ChunkStore store = Objects.requireNonNull(chunks);
             store.begin(space, events);
-            DiskJournal journal = new DiskJournal(disk, store, settings, events, log, space, this::close);
+            DiskJournal journal = new DiskJournal(disk, store, settings, events, log, space, this::closeAfterJournal);
             fillJournal(running, journal, !onDevice);
             journal.start(manifest);
             running.releaseBuckets();
@@ -347,6 +357,55 @@ public final class StorageDirectory {
         } catch (IOException failure) {
             throw new StorageException(
                     "storage.directory: cannot write to " + disk + ": " + NioDisk.reason(failure), failure);
+        }
+    }
+
+    /** @param allSynced whether every write of the previous process is on the device now */
+    private void recordUnsynced(Durability durability, boolean allSynced) {
+        if (identity.cluster().isEmpty()) {
+            return; // a standalone node has no other replica to wait for
+        }
+        boolean lost = mayLackWrites() || (identity.unsynced() == UnsyncedWrites.CACHED && !allSynced);
+        if (lost) {
+            LOG.warn(
+                    "storage: the last writes may be missing after a power loss or a failed fsync with"
+                            + " storage.durability=os, so recovery prefers other replicas; directory={}",
+                    disk);
+        }
+        whileRunning = durability == Durability.OS ? UnsyncedWrites.CACHED : UnsyncedWrites.NONE;
+        recordUnsynced(lost ? UnsyncedWrites.LOST : whileRunning);
+    }
+
+    private void recordUnsynced(UnsyncedWrites writes) {
+        if (writes != identity.unsynced()) {
+            changeIdentity(before -> before.withUnsynced(writes));
+        }
+    }
+
+    /** Returns whether confirmed writes may be missing; see {@link UnsyncedWrites#LOST}. Call it after {@link #begin}. */
+    public boolean mayLackWrites() {
+        return identity.unsynced() == UnsyncedWrites.LOST;
+    }
+
+    /** Persists that the cluster has replaced any writes that this directory lost, and blocks until that is synced. */
+    public synchronized void recordCaughtUp() {
+        if (!closed) {
+            recordUnsynced(whileRunning);
+        }
+    }
+
+    /** Records a clean shutdown, after which a reboot loses nothing, and unlocks the directory. */
+    private synchronized void closeAfterJournal() {
+        closed = true;
+        try {
+            if (identity.unsynced() == UnsyncedWrites.CACHED
+                    && PageCacheState.read(disk) != PageCacheState.DISTRUSTED) {
+                recordUnsynced(UnsyncedWrites.NONE);
+            }
+        } catch (IOException | StorageException failure) {
+            LOG.warn("cannot record the clean shutdown; cause={}", failure.toString());
+        } finally {
+            close();
         }
     }
 
