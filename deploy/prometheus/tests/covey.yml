@@ -978,6 +978,21 @@ tests:
           - labels: 'ALERTS{alertname="CoveyEventLoopLag", alertstate="firing", instance="a:8080", job="covey", severity="warning"}'
             value: 1
 
+  - name: CoveyDataQuarantined
+    interval: 1m
+    input_series:
+      - series: 'covey_storage_quarantined{job="covey",instance="a:8080"}'
+        values: '0x4 1x10 0x10'
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="CoveyDataQuarantined", alertstate="firing"}'
+        eval_time: 10m
+        exp_samples:
+          - labels: 'ALERTS{alertname="CoveyDataQuarantined", alertstate="firing", instance="a:8080", job="covey", severity="warning"}'
+            value: 1
+      - expr: 'ALERTS{alertname="CoveyDataQuarantined", alertstate="firing"}'
+        eval_time: 20m
+        exp_samples: []
+
   - name: CoveyDiskSlow
     interval: 1m
     input_series:

@@ -206,6 +206,14 @@ groups:
           summary: "Storage operation {{ $labels.operation }} is failing on {{ or $labels.pod $labels.instance }}"
           description: "The operation is retried, and publishes that depend on it are not acknowledged meanwhile. Check the log for the cause."
 
+      - alert: CoveyDataQuarantined
+        expr: covey_storage_quarantined{job="covey"} > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ or $labels.pod $labels.instance }} has data in quarantine"
+          description: "It may hold acknowledged messages that were not delivered. covey doctor lists the files. Recover the messages, or delete the files."
+
       - alert: CoveyDiskFull
         expr: covey_storage_full{job="covey"} == 1 unless covey_excluded{job="covey"} == 1
         labels:

@@ -953,6 +953,11 @@ public enum Metric {
             "covey_storage_renewing",
             "1 while acknowledgements are suspended after a failed fsync, until all buckets are rewritten",
             "Either this is brief or the node exits. Check the disk."),
+    STORAGE_QUARANTINED(
+            Kind.GAUGE,
+            "covey_storage_quarantined",
+            "directories that were set aside because they may hold the last copy of acknowledged messages",
+            "Above 0: recover the messages or delete the directories. `covey doctor` lists them."),
     STORAGE_FAILURES(
             Kind.COUNTER,
             "covey_storage_failures_total",

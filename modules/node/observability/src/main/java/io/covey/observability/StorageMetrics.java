@@ -94,6 +94,11 @@ public final class StorageMetrics implements StorageEvents {
         meters.register(Metric.RECOVERY_PARTITIONS, () -> absent, "absent");
     }
 
+    /** Registers the number of directories in quarantine. */
+    public void watchQuarantine(IntSupplier directories) {
+        meters.register(Metric.STORAGE_QUARANTINED, directories::getAsInt);
+    }
+
     /** Registers whether recovery is still waiting for buckets from other members. */
     public void watchRecovery(BooleanSupplier waits) {
         meters.register(Metric.RECOVERY_WAITING, () -> waits.getAsBoolean() ? 1 : 0);

@@ -9,6 +9,9 @@ import java.util.Locale;
 public enum FindingKind {
     QUORUM_LOST(CRITICAL, "Start the nodes that are down, or repair the network."),
     PARTITIONS_LOST(CRITICAL, "Start the nodes that are down, with their disks."),
+    NODE_AWAITED(
+            CRITICAL,
+            "Start it with its disk. If it is permanently lost, `covey remove-node NAME` continues without those messages."),
     NODE_EXCLUDED(CRITICAL, "Repair or replace the node."),
     NODE_DEGRADED(CRITICAL, "Repair or replace the node."),
     NODE_SLOW(WARNING, "Check the node's CPU and network."),
@@ -21,6 +24,10 @@ public enum FindingKind {
     CLIENTS_STALLED(CRITICAL, "If no other finding names a node, check the CPU and disk load of all nodes."),
     THREAD_DIED(CRITICAL, "Restart the node, and report the error in its log."),
     LOG_BLOCKED(WARNING, "Check the volume of log.file, or the program that reads standard error."),
+    DISK_SLOW(
+            WARNING,
+            "Use a faster disk, or set storage.durability=os, with which a power loss of all replicas loses the last storage.sync-interval."),
+    DATA_QUARANTINED(WARNING, "Recover the messages or delete the files; `covey doctor` lists them."),
     WOULD_NOT_RESTART(WARNING, "Correct the file before you stop any node."),
     NODE_REJOINING(WARNING, "Stop no node until it is ready."),
     NODE_DRAINING(WARNING, "Stop it when the drain is complete."),

@@ -4,6 +4,7 @@ import io.covey.broker.Node;
 import io.covey.broker.spi.BucketGateway;
 import io.covey.cluster.ClusterSettings;
 import io.covey.cluster.exclusion.ExclusionMonitor;
+import io.covey.cluster.recovery.PowerLossWait;
 import io.covey.cluster.replication.ReplicaTransfers;
 import io.covey.cluster.scaling.PartitionDrain;
 import io.covey.config.Configuration;
@@ -168,6 +169,16 @@ public interface Backend {
 
     /** Returns the node's log, or null before {@link #start} and without a disk. Thread-safe. */
     default @Nullable DiskJournal journal() {
+        return null;
+    }
+
+    /** Returns the node's storage, or null before {@link #start} and without a disk. Thread-safe. */
+    default @Nullable NodeStorage storage() {
+        return null;
+    }
+
+    /** Returns which disks the lost partitions wait for after a power failure, or null. Thread-safe. */
+    default @Nullable PowerLossWait powerLossWait() {
         return null;
     }
 

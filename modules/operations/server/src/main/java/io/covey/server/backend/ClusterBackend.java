@@ -7,6 +7,7 @@ import io.covey.cluster.ClusterListener;
 import io.covey.cluster.ClusterSettings;
 import io.covey.cluster.exclusion.ExclusionMonitor;
 import io.covey.cluster.node.ClusterNode;
+import io.covey.cluster.recovery.PowerLossWait;
 import io.covey.cluster.replication.ReplicaTransfers;
 import io.covey.cluster.scaling.NodeRemoval;
 import io.covey.cluster.scaling.PartitionDrain;
@@ -411,6 +412,17 @@ public final class ClusterBackend implements Backend {
         if (opened != null) {
             opened.close();
         }
+    }
+
+    @Override
+    public @Nullable NodeStorage storage() {
+        return storage;
+    }
+
+    @Override
+    public @Nullable PowerLossWait powerLossWait() {
+        ClusterNode running = member;
+        return running == null ? null : running.powerLossWait();
     }
 
     @Override

@@ -266,6 +266,11 @@ public final class LocalBackend implements Backend {
     }
 
     @Override
+    public @Nullable NodeStorage storage() {
+        return storage;
+    }
+
+    @Override
     public @Nullable DiskJournal journal() {
         NodeStorage opened = storage;
         return opened == null ? null : opened.journal();

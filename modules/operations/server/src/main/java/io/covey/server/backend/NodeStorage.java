@@ -5,6 +5,7 @@ import io.covey.bucket.BucketStatistics;
 import io.covey.bucket.chunk.ChunkRanges;
 import io.covey.bucket.slot.KeyHash;
 import io.covey.cluster.ClusterStorage;
+import io.covey.cluster.PeriodicTask;
 import io.covey.config.ClusterKeys;
 import io.covey.config.StorageKeys;
 import io.covey.control.ClockHistory;
@@ -18,6 +19,7 @@ import io.covey.observability.StorageMetrics;
 import io.covey.server.settings.ClusterReader;
 import io.covey.server.settings.LimitReader;
 import io.covey.server.settings.ServerSettings;
+import io.covey.storage.Durability;
 import io.covey.storage.RecoveredReplica;
 import io.covey.storage.StorageEvents;
 import io.covey.storage.StorageException;
@@ -50,6 +52,8 @@ public final class NodeStorage implements StorageEvents, AutoCloseable {
     /** While a disk is full, the loaded messages of each node may take this fraction of {@code storage.reserve}. */
     private static final int FULL_LOAD_DIVISOR = 32;
 
+    private static final long QUARANTINE_POLL_MILLIS = 5_000;
+
     private final ServerSettings settings;
     private final StorageMetrics metrics;
     private final StorageDirectory directory;
@@ -57,6 +61,12 @@ public final class NodeStorage implements StorageEvents, AutoCloseable {
     private final DiskJournal journal;
     private final StorageSettings storage;
     private final Consumer<String> startStep;
+    private final SyncTimes syncTimes = new SyncTimes(System.nanoTime());
+
+    /** Lists the quarantine on its own thread, because health checks must respond while the disk hangs. */
+    private final PeriodicTask quarantineWatch;
+
+    private volatile List<Path> quarantined;
     private Consumer<Boolean> onFull = now -> {};
     private boolean full;
     private boolean queuesFull;
@@ -91,7 +101,8 @@ public final class NodeStorage implements StorageEvents, AutoCloseable {
             throw refused;
         }
 
-        for (Path kept : directory.quarantined()) {
+        quarantined = directory.quarantined();
+        for (Path kept : quarantined) {
             LOG.warn("data is in quarantine; path={}. Recover or delete it (docs/reference/troubleshooting.md)", kept);
         }
         logContents(path);
@@ -100,6 +111,20 @@ public final class NodeStorage implements StorageEvents, AutoCloseable {
                 replicas.stream().filter(RecoveredReplica::isIntact).count(),
                 replicas.stream().filter(copy -> copy.damage() != null).count(),
                 replicas.stream().filter(copy -> !copy.isPresent()).count());
+        this.metrics.watchQuarantine(() -> quarantined.size());
+        quarantineWatch = new PeriodicTask(
+                "covey-quarantine", QUARANTINE_POLL_MILLIS, () -> quarantined = directory.quarantined());
+        quarantineWatch.start();
+    }
+
+    /** Returns the data that was set aside for the operator, as of a few seconds ago. Thread-safe; does not block. */
+    public List<Path> quarantined() {
+        return quarantined;
+    }
+
+    /** Returns the typical duration of fsync if every acknowledgement waits for it, and otherwise 0. Thread-safe. */
+    public long awaitedSyncMillis() {
+        return storage.durability() == Durability.FSYNC ? syncTimes.medianMillis() : 0;
     }
 
     /**
@@ -213,7 +238,7 @@ public final class NodeStorage implements StorageEvents, AutoCloseable {
         for (RecoveredReplica copy : replicas) {
             Bucket bucket = copy.bucket();
             if (copy.damage() != null && !salvages(settings)) {
-                journal.close();
+                close();
                 throw new StorageException("storage.directory: partition " + copy.partition() + " is damaged: "
                         + copy.damage() + (directory.faults().isEmpty() ? "" : " (" + directory.faults() + ")")
                         + "; restore the files from a backup, or start once with storage.recovery=salvage to"
@@ -244,7 +269,7 @@ public final class NodeStorage implements StorageEvents, AutoCloseable {
         ChunkRanges absent =
                 journal.chunks().of(partition).absent(bucket.spilled().referenced());
         if (!absent.isEmpty() && !salvages(settings)) {
-            journal.close();
+            close();
             throw new StorageException("storage.directory: partition " + partition + " is damaged: " + absent.messages()
                     + " queued messages are missing from queues/p" + partition + "; restore the files from a backup, or"
                     + " start with storage.recovery=salvage to drop these messages");
@@ -392,6 +417,7 @@ public final class NodeStorage implements StorageEvents, AutoCloseable {
     @Override
     public void synced(long nanos) {
         metrics.synced(nanos);
+        syncTimes.record(nanos, System.nanoTime());
     }
 
     @Override
@@ -423,6 +449,8 @@ public final class NodeStorage implements StorageEvents, AutoCloseable {
 
     @Override
     public void close() {
+        quarantineWatch.stop();
+        quarantineWatch.soon(); // ends its thread now
         journal.close();
     }
 }

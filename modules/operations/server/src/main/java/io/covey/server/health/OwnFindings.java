@@ -3,6 +3,7 @@ package io.covey.server.health;
 import io.covey.api.health.FindingKind;
 import io.covey.api.health.HealthFinding;
 import io.covey.cluster.exclusion.ExclusionMonitor;
+import io.covey.cluster.recovery.PowerLossWait;
 import io.covey.exclusion.Degradation;
 import io.covey.exclusion.DegradedNode;
 import io.covey.exclusion.Exclusion;
@@ -11,7 +12,9 @@ import io.covey.exclusion.Suspect;
 import io.covey.observability.Meters;
 import io.covey.observability.Metric;
 import io.covey.server.backend.Backend;
+import io.covey.server.backend.NodeStorage;
 import io.covey.storage.disk.DiskActivity;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -28,6 +31,9 @@ import org.slf4j.LoggerFactory;
 public final class OwnFindings {
     /** Pending work counts as stalled from this age, which a failover after a crash does not reach. */
     private static final long STALLED_MILLIS = 5_000;
+
+    /** An SSD or a network volume syncs in a few milliseconds. SD cards and busy hard disks exceed this. */
+    private static final long SLOW_SYNC_MILLIS = 25;
 
     private static final int DEAD_THREADS_MAX = 10;
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.server.OwnFindings");
@@ -83,6 +89,8 @@ public final class OwnFindings {
             found.add(FindingKind.PARTITIONS_LOST.of(
                     HealthFinding.CLUSTER, "some partitions are unavailable, because all their replicas are offline"));
         }
+        addAwaitedNodes(found);
+        addStorage(found);
         if (!deadThreads.isEmpty()) {
             found.add(FindingKind.THREAD_DIED.of(
                     name, "threads of " + name + " have died: " + String.join(", ", deadThreads)));
@@ -91,6 +99,44 @@ public final class OwnFindings {
             found.add(FindingKind.LOG_BLOCKED.of(name, "the log output of " + name + " is blocked"));
         }
         return found;
+    }
+
+    private void addAwaitedNodes(List<HealthFinding> found) {
+        PowerLossWait wait = backend.powerLossWait();
+        if (wait != null) {
+            for (String node : wait.awaited()) {
+                found.add(FindingKind.NODE_AWAITED.of(
+                        node,
+                        "recovery waits for " + node + ": it may have acknowledged messages that "
+                                + String.join(", ", wait.incomplete()) + " lost in a power failure"));
+            }
+        }
+    }
+
+    private void addStorage(List<HealthFinding> found) {
+        NodeStorage storage = backend.storage();
+        if (storage == null) {
+            return;
+        }
+        long millis = storage.awaitedSyncMillis();
+        if (millis >= SLOW_SYNC_MILLIS) {
+            found.add(FindingKind.DISK_SLOW
+                    .of(
+                            name,
+                            "the disk of " + name + " takes " + millis
+                                    + " ms to sync: with storage.durability=fsync, every acknowledgement waits for that")
+                    .withCount(millis));
+        }
+        List<Path> kept = storage.quarantined();
+        if (!kept.isEmpty()) {
+            found.add(FindingKind.DATA_QUARANTINED
+                    .of(
+                            name,
+                            name + " has data in quarantine: " + kept.get(0)
+                                    + (kept.size() > 1 ? " and " + (kept.size() - 1) + " more" : "")
+                                    + " may hold acknowledged messages that were not delivered")
+                    .withCount(kept.size()));
+        }
     }
 
     private ExclusionStatus exclusionStatus() {
@@ -149,7 +195,9 @@ public final class OwnFindings {
     public void logChanges() {
         Set<String> now = new HashSet<>();
         for (HealthFinding finding : list()) {
-            boolean needsLine = FindingKind.NODE_DEGRADED.matches(finding) || FindingKind.DISK_STALLED.matches(finding);
+            boolean needsLine = FindingKind.NODE_DEGRADED.matches(finding)
+                    || FindingKind.DISK_STALLED.matches(finding)
+                    || FindingKind.DISK_SLOW.matches(finding);
             if (needsLine && now.add(finding.key()) && !logged.contains(finding.key())) {
                 LOG.warn(
                         "{}; node={} cause={}. {}",

@@ -18,6 +18,8 @@ import io.covey.testkit.TimeBounds;
 import io.covey.testkit.Timed;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -257,6 +259,34 @@ class DegradedNodeTest {
             assertThat(node.log()).contains("cause=disk_stalled");
             traffic.awaitProgress(100);
             traffic.finishAndVerify(100);
+        } finally {
+            node.kill();
+        }
+    }
+
+    @Test
+    void aStandaloneNodeReportsSlowSyncsAndQuarantinedData() throws Exception {
+        prepare(1);
+        int[] ports = LoopbackPorts.free(2);
+        NodeProcess node = NodeProcess.startBy(
+                faults.program(0), "alone", ports[0], ports[1], cluster.data(0), List.of("storage.durability=fsync"));
+        try {
+            node.awaitReady();
+            traffic.subscribe("reader", List.of(ports[0]));
+            traffic.publish("writer", 1, List.of(ports[0]));
+            faults.delaySyncs(0, 40);
+            Path kept = Files.createDirectories(cluster.data(0).resolve("quarantine/diverged-1"));
+
+            awaitFinding(node, "data_quarantined alone ");
+            assertThat(NodeMetrics.of(node).sum("covey_storage_quarantined")).isEqualTo(1);
+            awaitFinding(node, "disk_slow alone ");
+            assertThat(status(node).encode())
+                    .containsPattern("the disk of alone takes \\d+ ms to sync")
+                    .contains("storage.durability=os", "diverged-1");
+
+            faults.heal();
+            Files.delete(kept);
+            Waiting.until("the findings are resolved", () -> findings(node).isEmpty());
         } finally {
             node.kill();
         }

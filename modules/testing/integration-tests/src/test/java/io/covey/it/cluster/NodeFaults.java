@@ -128,6 +128,11 @@ public final class NodeFaults implements AutoCloseable {
         }
     }
 
+    /** Delays each fsync of a node, which is no fault while the delay is short. */
+    void delaySyncs(int node, int millis) {
+        set(node, Setting.SYNC_MILLIS, millis);
+    }
+
     private int busPort(int node) {
         return cluster.clusterPorts().get(2 * node + 1);
     }
