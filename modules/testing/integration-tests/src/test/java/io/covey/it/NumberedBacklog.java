@@ -58,7 +58,12 @@ public final class NumberedBacklog {
 
     /** Publishes more messages, and waits until all are acknowledged. */
     public void publish(NodeProcess node, int megabytes) throws IOException {
-        int end = published + (int) (megabytes * 1_000_000L / PAYLOAD_BYTES);
+        publishMessages(node, (int) (megabytes * 1_000_000L / PAYLOAD_BYTES));
+    }
+
+    /** Publishes this many more messages, and waits until all are acknowledged. */
+    public void publishMessages(NodeProcess node, int count) throws IOException {
+        int end = published + count;
         try (Wire wire = connect(node, "publisher-" + clientId)) {
             wire.waitForever();
             for (int sent = published; published < end; published++) {

@@ -81,20 +81,25 @@ public final class NumberedTraffic implements AutoCloseable {
     /** Adds a subscriber at each QoS, each with a session that is kept. */
     public void subscribe(String name, List<Integer> ports) throws InterruptedException {
         for (int qos = 1; qos <= 2; qos++) {
-            NumberedSubscriber subscriber = new NumberedSubscriber(
-                    name + "-qos" + qos, version(subscribers.size() / 2), qos, ports, ledger, streams);
-            LedgerReceiver receiver = new LedgerReceiver(
-                    "sessions",
-                    subscriber.clientId,
-                    qos == 2 ? LedgerReceiver.Guarantee.ORDERED : LedgerReceiver.Guarantee.AT_LEAST_ONCE,
-                    () -> true);
-            receivers.add(receiver);
-            ledger.expect(receiver, List.copyOf(streams.values()));
-            subscriber.enterBy(entrance);
-            subscriber.begin();
-            synchronized (this) {
-                subscribers.add(subscriber);
-            }
+            subscribe(name, qos, ports);
+        }
+    }
+
+    /** Adds a subscriber at one QoS, with a persistent session. */
+    public void subscribe(String name, int qos, List<Integer> ports) throws InterruptedException {
+        NumberedSubscriber subscriber = new NumberedSubscriber(
+                name + "-qos" + qos, version(subscribers.size() / 2), qos, ports, ledger, streams);
+        LedgerReceiver receiver = new LedgerReceiver(
+                "sessions",
+                subscriber.clientId,
+                qos == 2 ? LedgerReceiver.Guarantee.ORDERED : LedgerReceiver.Guarantee.AT_LEAST_ONCE,
+                () -> true);
+        receivers.add(receiver);
+        ledger.expect(receiver, List.copyOf(streams.values()));
+        subscriber.enterBy(entrance);
+        subscriber.begin();
+        synchronized (this) {
+            subscribers.add(subscriber);
         }
     }
 

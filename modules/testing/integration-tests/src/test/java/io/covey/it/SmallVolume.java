@@ -39,7 +39,8 @@ public record SmallVolume(Path path) {
         asRoot("umount", "--lazy", path.toString());
     }
 
-    private static void asRoot(String... command) throws IOException, InterruptedException {
+    /** Runs a command as root, through sudo if necessary. */
+    public static void asRoot(String... command) throws IOException, InterruptedException {
         List<String> line = new ArrayList<>(List.of(command));
         if (!System.getProperty("user.name").equals("root")) {
             line.addAll(0, List.of("sudo", "-n"));
