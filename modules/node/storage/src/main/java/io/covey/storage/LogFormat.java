@@ -35,6 +35,9 @@ public final class LogFormat {
     /** The record type that states that the chunks of a partition's earlier batches are synced. */
     public static final int CHUNKS_SYNCED = 5;
 
+    /** The byte that fills preallocated space. It is not 0, so that zeroed blocks are still recognised as damage. */
+    public static final byte PADDING = (byte) 0xFE;
+
     private static final long MAGIC = 0x434F_5645_594C_4F47L; // "COVEYLOG"
     private static final int RECORD_MAGIC = 0xC5;
     private static final String PREFIX = "log-";
@@ -150,11 +153,22 @@ public final class LogFormat {
         return (int) crc.getValue();
     }
 
+    /** Returns the length of a segment without its trailing padding, but at least {@code validBytes}. */
+    public static int unpaddedLength(byte[] segment, int validBytes) {
+        int length = segment.length;
+        while (length > validBytes && segment[length - 1] == PADDING) {
+            length--;
+        }
+        return length;
+    }
+
     /**
      * Returns whether the segment ends with a partial header or record at this offset, as left by an interrupted write.
+     *
+     * @param length the segment's {@link #unpaddedLength}
      */
-    public static boolean isUnfinished(byte[] segment, int offset) {
-        int left = segment.length - offset;
+    public static boolean isUnfinished(byte[] segment, int offset, int length) {
+        int left = length - offset;
         if (offset == 0) {
             return left < HEADER_BYTES;
         }

@@ -15,6 +15,8 @@ import java.util.TreeMap;
 
 /** A directory in memory that distinguishes written data from synced data. Tests can order faults. */
 public final class MemoryDisk implements Disk {
+    private static final int SECTOR_BYTES = 512;
+
     private final Map<String, File> names = new TreeMap<>();
     private Map<String, File> durableNames = new TreeMap<>();
     public final MemoryDatabases databases = new MemoryDatabases(this);
@@ -37,14 +39,49 @@ public final class MemoryDisk implements Disk {
         private byte[] bytes = {};
         private byte[] synced = {};
 
+        /** The content after the last {@link Output#writeAhead}, which the device may get before it is overwritten. */
+        private byte[] ahead = {};
+
         /** Ranges of bytes that the device never gets, although later syncs succeed. */
         private final List<int[]> lost = new ArrayList<>();
 
-        /** The bytes on the device, without the lost ones. */
+        /** The bytes on the device. A lost range keeps its earlier content. */
         private byte[] onDevice() {
             byte[] left = bytes.clone();
+            byte[] earlier = Arrays.copyOf(synced, left.length);
             for (int[] range : lost) {
-                Arrays.fill(left, Math.min(range[0], left.length), Math.min(range[1], left.length), (byte) 0);
+                int from = Math.min(range[0], left.length);
+                System.arraycopy(earlier, from, left, from, Math.min(range[1], left.length) - from);
+            }
+            return left;
+        }
+
+        /** Returns the offset of the first byte that was written since the last sync. */
+        private int firstUnsynced() {
+            int first = Arrays.mismatch(synced, bytes);
+            return first < 0 ? bytes.length : first;
+        }
+
+        /** Returns the file after a power loss. Its size and each of its sectors reach the device independently. */
+        private byte[] afterPowerLoss(Random random) {
+            int length =
+                    Math.min(synced.length, bytes.length) + random.nextInt(Math.abs(bytes.length - synced.length) + 1);
+            byte[] left = Arrays.copyOf(synced, length);
+            byte[] latest = onDevice();
+            int end = Math.min(length, latest.length);
+            for (int at = firstUnsynced() / SECTOR_BYTES * SECTOR_BYTES; at < end; at += SECTOR_BYTES) {
+                int sector = Math.min(SECTOR_BYTES, end - at);
+                int fresh = Math.max(at, synced.length);
+                if (fresh < Math.min(at + sector, ahead.length) && random.nextBoolean()) {
+                    System.arraycopy(ahead, fresh, left, fresh, Math.min(at + sector, ahead.length) - fresh);
+                }
+                int cut = random.nextInt(sector);
+                switch (random.nextInt(6)) {
+                    case 0, 1 -> {} // never written
+                    case 2 -> System.arraycopy(latest, at, left, at, cut);
+                    case 3 -> System.arraycopy(latest, at + cut, left, at + cut, sector - cut);
+                    default -> System.arraycopy(latest, at, left, at, sector);
+                }
             }
             return left;
         }
@@ -118,7 +155,7 @@ public final class MemoryDisk implements Disk {
             File copy = new File();
             copy.bytes = file.bytes.clone();
             copy.lost.addAll(file.lost);
-            copy.synced = copy.onDevice();
+            copy.synced = file.onDevice();
             next.names.put(name, copy);
         });
         next.durableNames = new TreeMap<>(next.names);
@@ -130,18 +167,15 @@ public final class MemoryDisk implements Disk {
         MemoryDisk next = new MemoryDisk();
         next.boot = boot + "'";
         databases.copyTo(next.databases);
-        durableNames.forEach((name, file) -> {
-            File copy = new File();
-            copy.bytes = file.synced;
-            if (file.bytes.length > file.synced.length) {
-                int length = file.synced.length + random.nextInt(file.bytes.length - file.synced.length + 1);
-                copy.bytes = Arrays.copyOf(file.bytes, length);
-                for (int at = file.synced.length; at < length; at += 512) {
-                    if (random.nextBoolean()) {
-                        Arrays.fill(copy.bytes, at, Math.min(length, at + 512), (byte) 0);
-                    }
-                }
+        Map<String, File> found = new TreeMap<>(durableNames);
+        names.forEach((name, file) -> {
+            if (LogFormat.base(name) >= 0 && random.nextBoolean()) {
+                found.putIfAbsent(name, file); // a new segment may outlive the end of the previous one
             }
+        });
+        found.forEach((name, file) -> {
+            File copy = new File();
+            copy.bytes = file.afterPowerLoss(random);
             copy.synced = copy.bytes.clone();
             next.names.put(name, copy);
         });
@@ -181,11 +215,12 @@ public final class MemoryDisk implements Disk {
         }
     }
 
-    private synchronized void append(File file, byte[] bytes, int offset, int length) throws IOException {
+    private synchronized void write(File file, int at, byte[] bytes, int offset, int length) throws IOException {
         checkWritable();
-        int reached = (int) Math.min(length, Math.min(bytesUntilCrash, bytesUntilFull));
-        int at = file.bytes.length;
-        file.bytes = Arrays.copyOf(file.bytes, at + reached);
+        int allocated = file.bytes.length - at;
+        int fitting = (int) Math.min(length, allocated + Math.min(length, bytesUntilFull));
+        int reached = (int) Math.min(fitting, bytesUntilCrash);
+        file.bytes = Arrays.copyOf(file.bytes, Math.max(file.bytes.length, at + reached));
         System.arraycopy(bytes, offset, file.bytes, at, reached);
         written += reached;
         if (reached == bytesUntilCrash && reached < length) {
@@ -193,7 +228,7 @@ public final class MemoryDisk implements Disk {
             throw new IOException("the process ends in the middle of a write");
         }
         bytesUntilCrash -= bytesUntilCrash == Long.MAX_VALUE ? 0 : reached;
-        bytesUntilFull -= bytesUntilFull == Long.MAX_VALUE ? 0 : reached;
+        bytesUntilFull -= bytesUntilFull == Long.MAX_VALUE ? 0 : Math.max(0, reached - allocated);
         if (reached < length) {
             throw new IOException("No space left on device");
         }
@@ -201,7 +236,7 @@ public final class MemoryDisk implements Disk {
 
     /** Counts bytes of a chunk database towards a crash and a full disk. */
     void charge(int bytes) throws IOException {
-        append(new File(), new byte[bytes], 0, bytes);
+        write(new File(), 0, new byte[bytes], 0, bytes);
     }
 
     @Override
@@ -229,7 +264,7 @@ public final class MemoryDisk implements Disk {
         }
         if (syncsToFail > 0) {
             syncsToFail--;
-            file.lost.add(new int[] {file.synced.length, file.bytes.length});
+            file.lost.add(new int[] {file.firstUnsynced(), file.bytes.length});
             if (cacheAfterFailure == Cache.DROPPED) {
                 file.bytes = file.onDevice();
             }
@@ -254,9 +289,20 @@ public final class MemoryDisk implements Disk {
         checkWritable();
         File file = file(name);
         return new Output() {
+            private int position = file.bytes.length;
+
             @Override
             public void write(byte[] bytes, int offset, int length) throws IOException {
-                append(file, bytes, offset, length);
+                MemoryDisk.this.write(file, position, bytes, offset, length);
+                position += length;
+            }
+
+            @Override
+            public void writeAhead(long fileOffset, byte[] bytes, int length) throws IOException {
+                synchronized (MemoryDisk.this) {
+                    MemoryDisk.this.write(file, (int) fileOffset, bytes, 0, length);
+                    file.ahead = file.bytes;
+                }
             }
 
             @Override
@@ -265,6 +311,7 @@ public final class MemoryDisk implements Disk {
                     check();
                     givenBack(file.bytes.length - size);
                     file.bytes = Arrays.copyOf(file.bytes, (int) size);
+                    position = (int) size;
                 }
             }
 

@@ -27,6 +27,9 @@ public final class FormatVersion {
     /** The optional sections of a snapshot have small tags and an end tag. */
     public static final int TAGGED_SECTIONS = 15;
 
+    /** The active log segment may end with padding. Earlier releases would report it as corruption. */
+    public static final int PADDED_LOG = 15;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 15;
 

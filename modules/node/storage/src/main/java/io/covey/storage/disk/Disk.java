@@ -21,10 +21,16 @@ public interface Disk extends Closeable {
          */
         void write(byte[] bytes, int offset, int length) throws IOException;
 
+        /**
+         * Writes bytes beyond the position of the next {@link #write}, which does not move and will overwrite them.
+         * After a failure, an unknown prefix of them has been written.
+         */
+        void writeAhead(long fileOffset, byte[] bytes, int length) throws IOException;
+
         /** Truncates the file to the given size. The next write continues from there. */
         void truncate(long size) throws IOException;
 
-        /** Blocks until everything written so far is synced to the device (fsync). */
+        /** Blocks until everything written so far is synced to the device (fdatasync). Not interruptible. */
         void force() throws IOException;
     }
 
@@ -34,7 +40,7 @@ public interface Disk extends Closeable {
     /** Opens an existing file for writing at its end. */
     Output append(String name) throws IOException;
 
-    /** Blocks until the named file is synced to the device (fsync). */
+    /** Blocks until the named file is synced to the device (fdatasync). Does nothing if it was deleted. */
     void force(String name) throws IOException;
 
     byte[] read(String name) throws IOException;

@@ -10,8 +10,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
-import java.io.SyncFailedException;
-import java.nio.ByteBuffer;
+import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -19,24 +18,27 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileStore;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A {@link Disk} backed by a file system directory that this process has locked. */
 public final class NioDisk implements Disk {
     public static final String LOCK = "covey.lock";
-
-    private static final int PROBE_BYTES = 64 << 10;
 
     /** The maximum size of one read or write, because the JDK copies it through a native buffer of the same size. */
     private static final int PIECE_BYTES = 1 << 20;
 
     /** The file with the random id that Linux generates on each boot. */
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
+
+    private static final Logger LOG = LoggerFactory.getLogger("io.covey.storage.NioDisk");
 
     private final Path directory;
     private final FileChannel lockChannel;
@@ -134,8 +136,15 @@ public final class NioDisk implements Disk {
     private Output openAt(String name, long position) throws IOException {
         // Not a FileChannel, since an interrupt of the writing thread would close that.
         RandomAccessFile file = new RandomAccessFile(directory.resolve(name).toFile(), "rw");
-        file.setLength(position);
-        file.seek(position);
+        AsynchronousFileChannel syncing;
+        try {
+            file.setLength(position);
+            file.seek(position);
+            syncing = openForSync(name);
+        } catch (IOException failure) {
+            file.close();
+            throw failure;
+        }
         return new Output() {
             @Override
             public void write(byte[] bytes, int offset, int length) throws IOException {
@@ -150,6 +159,17 @@ public final class NioDisk implements Disk {
             }
 
             @Override
+            public void writeAhead(long fileOffset, byte[] bytes, int length) throws IOException {
+                long next = file.getFilePointer();
+                try {
+                    file.seek(fileOffset);
+                    write(bytes, 0, length);
+                } finally {
+                    file.seek(next);
+                }
+            }
+
+            @Override
             public void truncate(long size) throws IOException {
                 file.setLength(size);
                 file.seek(size);
@@ -157,49 +177,30 @@ public final class NioDisk implements Disk {
 
             @Override
             public void force() throws IOException {
-                sync(file);
+                syncing.force(false);
             }
 
             @Override
             public void close() throws IOException {
-                file.close();
+                try (syncing) {
+                    file.close();
+                }
             }
         };
     }
 
     @Override
     public void force(String name) throws IOException {
-        try (RandomAccessFile file =
-                new RandomAccessFile(directory.resolve(name).toFile(), "rw")) {
-            sync(file);
+        try (AsynchronousFileChannel channel = openForSync(name)) {
+            channel.force(false);
+        } catch (NoSuchFileException replaced) {
+            LOG.debug("a file was deleted before its sync; name={}", name);
         }
     }
 
-    private void sync(RandomAccessFile file) throws IOException {
-        try {
-            file.getFD().sync(); // avoids FileChannel, which an interrupt would close
-        } catch (SyncFailedException failure) {
-            throw new IOException(whyNoSync(), failure);
-        }
-    }
-
-    /**
-     * Determines the cause of a failed fsync, which Java does not expose, by syncing a probe file that is likely to
-     * fail the same way.
-     */
-    private String whyNoSync() {
-        Path probe = directory.resolve("sync" + FileNames.UNFINISHED);
-        try (FileChannel channel = FileChannel.open(
-                probe, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE)) {
-            ByteBuffer bytes = ByteBuffer.allocate(PROBE_BYTES);
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-            channel.force(true);
-            return "the device did not persist the data";
-        } catch (IOException same) {
-            return reason(same);
-        }
+    /** Opens the only kind of channel that offers fdatasync and survives an interrupt. Its force is synchronous. */
+    private AsynchronousFileChannel openForSync(String name) throws IOException {
+        return AsynchronousFileChannel.open(directory.resolve(name), StandardOpenOption.WRITE);
     }
 
     @Override

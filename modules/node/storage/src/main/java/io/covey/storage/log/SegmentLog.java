@@ -66,6 +66,7 @@ public final class SegmentLog {
     private final int partitions;
     private final int segmentBytes;
     private final DiskReserve reserve;
+    private final LogPadding padding;
     private final List<Segment> segments = new ArrayList<>();
     private final List<Disk.Output> unsynced = new ArrayList<>();
     private Disk.Output output;
@@ -101,11 +102,13 @@ public final class SegmentLog {
             List<Segment> kept,
             long base,
             long before,
-            DiskReserve reserve)
+            DiskReserve reserve,
+            LogPadding padding)
             throws IOException {
         this.disk = disk;
         this.partitions = partitions;
         this.reserve = reserve;
+        this.padding = padding;
         this.segmentBytes = segmentBytes;
         segments.addAll(kept);
         output = begin(base, before);
@@ -125,6 +128,7 @@ public final class SegmentLog {
         Segment segment = new Segment(base, partitions);
         segment.end(base + LogFormat.HEADER_BYTES);
         segments.add(segment);
+        padding.clear();
         namesChanged = true;
         written = base + LogFormat.HEADER_BYTES;
         return next;
@@ -206,11 +210,10 @@ public final class SegmentLog {
     }
 
     private void write(ReserveWriter lender) throws IOException {
-        long base = newest().base;
         try {
             lender.lend(buffer.length(), () -> {
                 if (broken) {
-                    output.truncate(written - base);
+                    truncateToWritten();
                 }
                 broken = true;
                 buffer.writeTo(output::write);
@@ -220,6 +223,12 @@ public final class SegmentLog {
             broken = true; // also if the reserve rejected the write without attempting it
             throw failure;
         }
+    }
+
+    /** Removes a partial record and the padding from the active segment. */
+    private void truncateToWritten() throws IOException {
+        padding.clear();
+        output.truncate(written - newest().base);
     }
 
     /**
@@ -242,6 +251,9 @@ public final class SegmentLog {
         Segment newest = newest();
         long filled = written - newest.base - LogFormat.HEADER_BYTES;
         if (filled > 0 && (stuck || filled >= bytesMin)) {
+            if (padding.highestEnd() > written) {
+                truncateToWritten();
+            }
             roll(newest, reserve::writeToStartCompaction);
         }
     }
@@ -291,10 +303,13 @@ public final class SegmentLog {
             Segment last = newest();
             Disk.Output current = output;
             if (broken) {
-                current.truncate(written - last.base);
+                truncateToWritten();
             }
             long end = written;
-            reserve.writeToStartCompaction(LogFormat.HEADER_BYTES, () -> output = begin(last.end(), end));
+            // Lost padding looks like lost records, so the new snapshots must have later positions.
+            long base = Math.max(last.end(), padding.highestEnd());
+            reserve.writeToStartCompaction(LogFormat.HEADER_BYTES, () -> output = begin(base, end));
+            last.end(end);
             buffer.clear();
             broken = false;
             left = new ArrayList<>(unsynced);
@@ -335,6 +350,15 @@ public final class SegmentLog {
 
     /** Syncs all files. Only one thread at a time may call this. */
     void sync() throws IOException {
+        synchronized (this) {
+            if (!broken) {
+                padding.beforeSync(output, newest().base, written);
+            }
+        }
+        syncFiles();
+    }
+
+    private void syncFiles() throws IOException {
         List<Disk.Output> complete;
         Disk.Output current;
         boolean names;
@@ -409,13 +433,18 @@ public final class SegmentLog {
         }
     }
 
-    /** Writes and syncs all records and a final sync marker, then closes the file. */
+    /** Writes and syncs all records and a final sync marker, then closes the file without padding. */
     void close() throws IOException {
         flush();
-        sync();
+        synchronized (this) {
+            if (padding.highestEnd() > written) {
+                truncateToWritten();
+            }
+        }
+        syncFiles();
         var unused = appendSynced(written());
         flush();
-        sync();
+        syncFiles();
         synchronized (this) {
             output.close();
         }

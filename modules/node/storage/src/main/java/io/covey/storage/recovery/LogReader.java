@@ -8,7 +8,9 @@ import io.covey.storage.disk.PageCacheState;
 import io.covey.storage.log.SegmentLog;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Reads the log in two passes. {@link #check} finds the gaps, which are ranges without a valid record, and
@@ -20,6 +22,8 @@ import java.util.List;
  *       cache keeps the rest.
  *   <li>Corruption otherwise. The valid records after it are still replayed.
  * </ul>
+ *
+ * <p>Padding at the end of a segment is no gap: the segment is read as if the file ended before it.
  */
 final class LogReader {
     /** Receives the records of a log. */
@@ -45,6 +49,7 @@ final class LogReader {
     private final PageCacheState cache;
     private final ReadProgress progress;
     private final List<Long> bases = new ArrayList<>();
+    private final Map<Long, Long> unpaddedEnds = new HashMap<>();
     private final List<Gap> gaps = new ArrayList<>();
     private final List<Gap> corrupt = new ArrayList<>();
     private final List<StorageDamage> faults = new ArrayList<>();
@@ -89,7 +94,7 @@ final class LogReader {
         return bases.isEmpty() ? -1 : bases.get(0);
     }
 
-    /** Returns the position after the last byte of any segment, valid or not. */
+    /** Returns the position after the last byte of any segment, valid or not, excluding padding. */
     long fileEnd() {
         return fileEnd;
     }
@@ -120,7 +125,6 @@ final class LogReader {
             byte[] segment = disk.read(LogFormat.name(base));
             check(LogFormat.name(base), base, segment);
             progress.done(segment.length);
-            fileEnd = Math.max(fileEnd, base + segment.length);
         }
         for (Gap gap : gaps) {
             boolean tail = gap.position >= synced
@@ -183,10 +187,14 @@ final class LogReader {
             at += LogFormat.RECORD_HEADER_BYTES + length;
             validEnd = base + at;
         }
-        if (validEnd < base + Math.max(segment.length, LogFormat.HEADER_BYTES)) {
-            boolean unfinished = LogFormat.isUnfinished(segment, (int) Math.max(0, validEnd - base));
-            gaps.add(new Gap(validEnd, base + segment.length, name, unfinished, records));
+        int validBytes = (int) Math.max(0, validEnd - base);
+        int length = LogFormat.unpaddedLength(segment, validBytes);
+        if (validEnd < base + Math.max(length, LogFormat.HEADER_BYTES)) {
+            boolean unfinished = LogFormat.isUnfinished(segment, validBytes, length);
+            gaps.add(new Gap(validEnd, base + length, name, unfinished, records));
         }
+        unpaddedEnds.put(base, base + length);
+        fileEnd = Math.max(fileEnd, base + length);
         end = validEnd;
     }
 
@@ -214,7 +222,7 @@ final class LogReader {
                 visitor.record(bytes[at + 1], base + at, segment, body);
                 at += LogFormat.RECORD_HEADER_BYTES + length;
             }
-            segment.end(Math.min(end, base + bytes.length));
+            segment.end(Math.min(end, unpaddedEnds.getOrDefault(base, base + bytes.length)));
             progress.done(bytes.length);
         }
         while (nextGap < corrupt.size()) {
@@ -235,7 +243,7 @@ final class LogReader {
     }
 
     /**
-     * Truncates a torn tail, and returns the position for new records, which is beyond any position that the log has
+     * Truncates a torn tail and padding, and returns the position for new records, which is beyond any position that the log has
      * used.
      */
     long truncateTail() throws IOException {

@@ -23,6 +23,7 @@ import io.covey.storage.format.NodeIdentity;
 import io.covey.storage.format.SnapshotFile;
 import io.covey.storage.format.UnsyncedWrites;
 import io.covey.storage.log.DiskJournal;
+import io.covey.storage.log.LogPadding;
 import io.covey.storage.log.PartitionFiles;
 import io.covey.storage.log.SegmentLog;
 import io.covey.storage.rocksdb.RocksDatabases;
@@ -343,7 +344,8 @@ public final class StorageDirectory {
                     running.log().segments(),
                     manifest.newestSegment(),
                     running.log().end(),
-                    space);
+                    space,
+                    new LogPadding(settings, space, () -> identity.format() >= FormatVersion.PADDED_LOG));
             if (!onDevice) {
                 log.markBegin();
             }

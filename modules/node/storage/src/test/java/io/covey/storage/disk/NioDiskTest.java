@@ -70,6 +70,23 @@ class NioDiskTest {
     }
 
     @Test
+    void anInterruptedThreadOverwritesPaddingAndSyncs() throws Exception {
+        try (NioDisk disk = NioDisk.open(directory);
+                Disk.Output out = disk.create("file")) {
+            Thread.currentThread().interrupt();
+            out.write(new byte[] {1}, 0, 1);
+            out.writeAhead(1, new byte[] {9, 9, 9}, 3);
+            out.force();
+            out.write(new byte[] {2}, 0, 1);
+            out.force();
+            disk.force("file");
+            assertThat(Thread.interrupted()).isTrue();
+
+            assertThat(disk.read("file")).containsExactly(1, 2, 9, 9);
+        }
+    }
+
+    @Test
     void anInterruptedThreadWritesOn() throws Exception {
         TestNode node = new TestNode(NioDisk.open(directory), 3, SETTINGS, 1);
         Thread.currentThread().interrupt();

@@ -3,14 +3,21 @@ package io.covey.storage.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.bucket.Bucket;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.storage.Durability;
 import io.covey.storage.MemoryDisk;
 import io.covey.storage.RecoveredReplica;
 import io.covey.storage.StorageDamage;
 import io.covey.storage.StorageSettings;
+import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Lets the process crash after any written byte. Recovery must find all confirmed batches, and no bucket that the node never had. */
 @Tag("sampled")
@@ -18,6 +25,7 @@ class CrashTest {
     private static final StorageSettings OS = new StorageSettings(Durability.OS, 0, 20_000, 4_096);
     private static final StorageSettings FSYNC = new StorageSettings(Durability.FSYNC, 0, 20_000, 4_096);
     private static final int PARTITIONS = 3;
+    private static final int OUTCOMES_PER_CUT = 4;
     private static final int KILL_SEEDS = Boolean.getBoolean("covey.sample") ? 30 : 150;
     private static final int POWER_LOSS_SEEDS = Boolean.getBoolean("covey.sample") ? 20 : 100;
 
@@ -40,13 +48,42 @@ class CrashTest {
         }
     }
 
+    /** A kill may also interrupt the padding itself, or leave a partial record inside it. */
     @Test
-    void afterThePowerWasLostEveryBucketIsAtAVersionThatItHadAndNotBeforeTheLastThatWasSynced() throws Exception {
+    void aKillAtAnyByteOfAPaddedLogLosesNothingThatWasConfirmed() throws Exception {
+        int padded = 0;
+        for (int seed = 0; seed < KILL_SEEDS; seed++) {
+            Random random = new Random(seed);
+            MemoryDisk disk = new MemoryDisk();
+            for (int life = 0; life < 3; life++) {
+                TestNode node = new TestNode(disk, PARTITIONS, FSYNC, seed * 10L + life).padded();
+                disk.crashAfter(random.nextInt(random.nextBoolean() ? 3_000 : 60_000));
+                for (int i = 0; i < 1_000 && node.step(); i++) {
+                    node.confirmAll();
+                    CompletableFuture<Boolean> synced = new CompletableFuture<>();
+                    node.journal.whenSynced(synced::complete);
+                    synced.get(30, TimeUnit.SECONDS);
+                }
+                MemoryDisk left = disk.afterKill();
+                node.abandon();
+                padded += PaddedLogTest.paddingBytes(left) > 0 ? 1 : 0;
+                verify(node, left, "seed " + seed + " life " + life);
+                disk = left;
+            }
+        }
+        assertThat(padded).isGreaterThan(KILL_SEEDS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {FormatVersion.OLDEST, FormatVersion.PADDED_LOG})
+    void afterThePowerWasLostEveryBucketIsAtAVersionThatItHadAndNotBeforeTheLastThatWasSynced(int format)
+            throws Exception {
         for (int seed = 0; seed < POWER_LOSS_SEEDS; seed++) {
             Random random = new Random(seed);
             MemoryDisk disk = new MemoryDisk();
             for (int life = 0; life < 3; life++) {
                 TestNode node = new TestNode(disk, PARTITIONS, FSYNC, seed * 10L + life);
+                node.directory.recordFormat(format);
                 for (int i = random.nextInt(200); i >= 0; i--) {
                     node.step();
                 }
@@ -58,10 +95,15 @@ class CrashTest {
                         node.step();
                     }
                 }
-                MemoryDisk left = disk.afterPowerLoss(random);
+                MemoryDisk cut = disk;
+                List<MemoryDisk> outcomes = Stream.generate(() -> cut.afterPowerLoss(random))
+                        .limit(OUTCOMES_PER_CUT)
+                        .toList();
                 node.abandon();
-                verify(node, left, "seed " + seed + " life " + life);
-                disk = left;
+                for (MemoryDisk left : outcomes) {
+                    verify(node, left, "seed " + seed + " life " + life);
+                }
+                disk = outcomes.get(0);
             }
         }
     }
