@@ -691,6 +691,43 @@ tests:
           - labels: 'ALERTS{alertname="CoveyQueueCopyStalled", alertstate="firing", instance="a:8080", job="covey", severity="page"}'
             value: 1
 
+  - name: CoveyScrubFoundDamage
+    interval: 1m
+    input_series:
+      - series: 'covey_storage_scrub_errors_total{job="covey",instance="a:8080"}'
+        values: '0x5 1x100'
+      - series: 'covey_storage_unrepaired_partitions{job="covey",instance="b:8080"}'
+        values: '0x5 1x100'
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="CoveyScrubFoundDamage", alertstate="firing"}'
+        eval_time: 4m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertname="CoveyScrubFoundDamage", alertstate="firing"})'
+        eval_time: 8m
+        exp_samples:
+          - labels: '{}'
+            value: 2
+      - expr: 'ALERTS{alertname="CoveyScrubFoundDamage", alertstate="firing"}'
+        eval_time: 90m
+        exp_samples:
+          - labels: 'ALERTS{alertname="CoveyScrubFoundDamage", alertstate="firing", instance="b:8080", job="covey", severity="warning"}'
+            value: 1
+
+  - name: CoveyScrubOverdue
+    interval: 1m
+    input_series:
+      - series: 'covey_storage_scrub_overdue{job="covey",instance="a:8080"}'
+        values: '0x5 1x30'
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="CoveyScrubOverdue", alertstate="firing"}'
+        eval_time: 15m
+        exp_samples: []
+      - expr: 'ALERTS{alertname="CoveyScrubOverdue", alertstate="firing"}'
+        eval_time: 25m
+        exp_samples:
+          - labels: 'ALERTS{alertname="CoveyScrubOverdue", alertstate="firing", instance="a:8080", job="covey", severity="warning"}'
+            value: 1
+
   - name: CoveyQueueReadsFail
     interval: 1m
     input_series:

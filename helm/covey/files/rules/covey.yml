@@ -278,6 +278,23 @@ groups:
           summary: "{{ or $labels.pod $labels.instance }} has found damaged queue files"
           description: "The node copies the messages from another replica, if there is one. Check the log and the disk."
 
+      - alert: CoveyScrubFoundDamage
+        expr: increase(covey_storage_scrub_errors_total{job="covey"}[1h]) > 0 or covey_storage_unrepaired_partitions{job="covey"} > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ or $labels.pod $labels.instance }} has found damage on its disk"
+          description: "The node repairs it from memory or from another replica. `covey status` names the partitions that are not repaired. The disk may be failing."
+
+      - alert: CoveyScrubOverdue
+        expr: covey_storage_scrub_overdue{job="covey"} == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The scrub of {{ or $labels.pod $labels.instance }} is overdue"
+          description: "Damage on its disk may go unnoticed. Check the log, or raise storage.scrub-interval."
+
       - alert: CoveyMemoryNearlyUsed
         expr: (covey_buckets_bytes{job="covey"} - covey_buckets_reserve_bytes{job="covey"} or covey_buckets_bytes{job="covey"}) / covey_buckets_limit_bytes{job="covey"} > 0.9
         for: 5m

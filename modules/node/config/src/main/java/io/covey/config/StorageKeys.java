@@ -54,6 +54,12 @@ public final class StorageKeys {
             .tuning()
             .size(64L << 20, 0, 1L << 40);
 
+    public static final Key<Duration> SCRUB_INTERVAL = KEYS.define("storage.scrub-interval")
+            .describe("time between background scrubs, which verify the log, snapshots and queue files at up to 8 MiB/s"
+                    + " and repair damage; 0: no scrub")
+            .tuning()
+            .duration(Unit.SECONDS, 7 * 86_400, 0, 366 * 86_400);
+
     public static final Key<Duration> BACKUP_MAX_AGE = KEYS.define("storage.backup-max-age")
             .describe("age of the last online backup above which `covey status` warns and CoveyBackupOverdue fires;"
                     + " 0: no backups are expected")

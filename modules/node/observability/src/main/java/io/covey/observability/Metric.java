@@ -965,6 +965,26 @@ public enum Metric {
             "Check the log and the disk. Failed writes are retried. `corrupt`: damaged queue files were found."
                     + " `diverged`: a replica with acknowledged changes that the cluster lacks was saved in `quarantine/`.",
             "operation"),
+    STORAGE_SCRUB_TIMESTAMP_SECONDS(
+            Kind.GAUGE,
+            "covey_storage_scrub_timestamp_seconds",
+            "Unix time at which the last complete scrub ended, or 0",
+            ""),
+    STORAGE_SCRUB_OVERDUE(
+            Kind.GAUGE,
+            "covey_storage_scrub_overdue",
+            "1 if no scrub has completed for twice storage.scrub-interval plus an hour",
+            "Check the log. A scrub reads at most 700 GB a day, so a large disk needs a longer interval."),
+    STORAGE_SCRUB_ERRORS(
+            Kind.COUNTER,
+            "covey_storage_scrub_errors_total",
+            "damaged log segments, snapshots and queue databases that the scrub has found",
+            "The log names the files. Check the disk, even if they were repaired."),
+    STORAGE_UNREPAIRED_PARTITIONS(
+            Kind.GAUGE,
+            "covey_storage_unrepaired_partitions",
+            "partitions with damaged files that are not repaired yet",
+            "`covey status` names them."),
     SPILL_MESSAGES(Kind.GAUGE, "covey_spill_messages", "queued messages on disk in owned partitions", ""),
     SPILL_BYTES(
             Kind.GAUGE,

@@ -1,5 +1,6 @@
 package io.covey.observability;
 
+import io.covey.storage.ScrubStatus;
 import io.covey.storage.StorageEvents;
 import io.covey.storage.StorageStatistics;
 import java.util.List;
@@ -70,6 +71,17 @@ public final class StorageMetrics implements StorageEvents {
                 Metric.STORAGE_SNAPSHOT_AGE_SECONDS, () -> statistics.get().oldestSnapshotMillis() / 1000.0);
         meters.register(Metric.STORAGE_USABLE_BYTES, () -> statistics.get().usableBytes());
         meters.register(Metric.STORAGE_RESERVE_BYTES, () -> statistics.get().reserveBytes());
+    }
+
+    /** Registers the metrics of the background scrub. */
+    public void watchScrub(Supplier<ScrubStatus> status) {
+        meters.register(
+                Metric.STORAGE_SCRUB_TIMESTAMP_SECONDS, () -> status.get().completedMillis() / 1000.0);
+        meters.register(Metric.STORAGE_SCRUB_OVERDUE, () -> status.get().overdue() ? 1 : 0);
+        meters.register(Metric.STORAGE_SCRUB_ERRORS, () -> status.get().errors());
+        meters.register(
+                Metric.STORAGE_UNREPAIRED_PARTITIONS,
+                () -> status.get().damagedPartitions().size());
     }
 
     /** Registers the metrics for queues on disk. */

@@ -3,6 +3,9 @@ package io.covey.storage;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.SplicedBytes;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.util.Arrays;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +43,7 @@ public final class LogFormat {
 
     private static final long MAGIC = 0x434F_5645_594C_4F47L; // "COVEYLOG"
     private static final int RECORD_MAGIC = 0xC5;
+    private static final int PIECE_BYTES = 64 << 10;
     private static final String PREFIX = "log-";
     private static final String SUFFIX = ".seg";
 
@@ -176,6 +180,43 @@ public final class LogFormat {
             return false;
         }
         return left < RECORD_HEADER_BYTES || getInt(segment, offset + 2) > left - RECORD_HEADER_BYTES;
+    }
+
+    /**
+     * Verifies a segment's header and its records up to a position, without holding them in memory.
+     *
+     * @throws CorruptFileException at the first damage
+     * @throws java.io.EOFException if the file is too short
+     */
+    public static void verify(DataInputStream in, long base, long end) throws IOException {
+        byte[] header = new byte[HEADER_BYTES];
+        in.readFully(header);
+        if (!Arrays.equals(header, header(base, before(header)))) {
+            throw new CorruptFileException("its header is invalid");
+        }
+        byte[] piece = new byte[PIECE_BYTES];
+        for (long position = base + HEADER_BYTES; position < end; ) {
+            in.readFully(header, 0, RECORD_HEADER_BYTES);
+            int length = getInt(header, 2);
+            if ((header[0] & 0xFF) != RECORD_MAGIC
+                    || length < 0
+                    || length > end - position - RECORD_HEADER_BYTES
+                    || getInt(header, 6) != recordCrc(header[1], position, crc(in, length, piece))) {
+                throw new CorruptFileException("the record at position " + position + " is invalid");
+            }
+            position += RECORD_HEADER_BYTES + (long) length;
+        }
+    }
+
+    /** Returns the checksum of a stream's next bytes, which are read through the given array. */
+    public static CRC32C crc(DataInputStream in, int length, byte[] piece) throws IOException {
+        CRC32C crc = new CRC32C();
+        for (int left = length; left > 0; left -= piece.length) {
+            int count = Math.min(left, piece.length);
+            in.readFully(piece, 0, count);
+            crc.update(piece, 0, count);
+        }
+        return crc;
     }
 
     /** Returns the body length of the record at this offset, or -1 if it is incomplete or fails its checksum. */

@@ -157,6 +157,18 @@ public final class MemoryDatabases implements ChunkDatabases {
             writable = true;
         }
 
+        /** Finds no damage, since these chunks have no checksums. */
+        @Override
+        public long verify(Cursor cursor, long bytesMax) {
+            cursor.markEnd();
+            return 0;
+        }
+
+        @Override
+        public boolean canReopen() {
+            return true;
+        }
+
         private Map<Key, byte[]> endingIn(ChunkRange range) {
             return files.chunks.subMap(
                     new Key(range.run(), range.from()), false, new Key(range.run(), range.to()), true);

@@ -161,6 +161,11 @@ public final class ClusterApi {
             @JsonUnwrapped NodeMemory memory,
             @Doc("the queued messages on the disk of this node; omitted if it has no disk") @OmitIfNull @Nullable
                     QueuesOnDisk queuesOnDisk,
+            @Doc(
+                            "when the last complete scrub of the node's files ended, in Unix milliseconds; omitted if there was none")
+                    @OmitIfNull
+                    @Nullable
+                    Long lastScrubMillis,
             @Doc("the plugins of the node; omitted if it has none") @OmitIfNull @Nullable List<PluginStatus> plugins,
             @Doc(
                             "keys whose configured value does not apply, because a runtime override has another; omitted if there are none")
@@ -182,6 +187,7 @@ public final class ClusterApi {
                     new NodeCounts(null, null, null, null, null, null, null, null, null),
                     null,
                     new NodeMemory(null, null, null, null, null, null),
+                    null,
                     null,
                     null,
                     null,

@@ -168,8 +168,7 @@ class FailedSyncTest {
 
         assertThat(node.awaitEnd()).isEqualTo(70);
         assertThat(node.log())
-                .contains("halting the node; reason=storage.directory: " + data
-                        + " has failed: Input/output error; ")
+                .contains("halting the node; reason=storage.directory: " + data + " has failed: Input/output error; ")
                 .doesNotContain("\tat ", "    at ");
         Files.delete(orders.resolve("always"));
         start("os");

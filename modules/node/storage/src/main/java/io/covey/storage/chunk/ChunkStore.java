@@ -51,6 +51,7 @@ public final class ChunkStore implements ChunkSupplier, AutoCloseable {
     private volatile DiskActivity activity = DiskActivity.UNOBSERVED;
     private volatile long spareBytes = Long.MAX_VALUE;
     private volatile boolean keepsDamaged;
+    private volatile boolean replicated;
     private volatile LongSupplier loadLimit = () -> Long.MAX_VALUE;
 
     // Guarded by the lock.
@@ -459,6 +460,15 @@ public final class ChunkStore implements ChunkSupplier, AutoCloseable {
     /** Moves damaged databases to quarantine instead of deleting them, because unreadable messages will be dropped. */
     public void keepDamaged() {
         keepsDamaged = true;
+    }
+
+    /** Records that other nodes have replicas, from which a damaged database can be replaced. */
+    public void markReplicated() {
+        replicated = true;
+    }
+
+    public boolean isReplicated() {
+        return replicated;
     }
 
     boolean keepsDamaged() {

@@ -217,6 +217,17 @@ public final class PartitionChunks implements ChunkSource {
         return inventory.unwrittenBytes();
     }
 
+    /** Returns the open database, or null if there is none. Blocks while it is written or reopened. */
+    @Nullable
+    ChunkDatabase settledDatabase() {
+        files.lock();
+        try {
+            return database;
+        } finally {
+            files.unlock();
+        }
+    }
+
     ChunkInventory inventory() {
         return inventory;
     }
@@ -380,7 +391,7 @@ public final class PartitionChunks implements ChunkSource {
         }
     }
 
-    private void setAside(@Nullable ChunkDatabase found, CorruptFileException cause) throws IOException {
+    void setAside(@Nullable ChunkDatabase found, CorruptFileException cause) throws IOException {
         files.lock();
         try {
             if (found != database || store.isClosed()) {

@@ -1,8 +1,10 @@
 package io.covey.storage.disk;
 
 import io.covey.storage.rocksdb.ChunkDatabases;
+import java.io.ByteArrayInputStream;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -44,6 +46,11 @@ public interface Disk extends Closeable {
     void force(String name) throws IOException;
 
     byte[] read(String name) throws IOException;
+
+    /** Reads a file from the device instead of the page cache, if possible. Only one such stream may be open. */
+    default InputStream readUncached(String name) throws IOException {
+        return new ByteArrayInputStream(read(name));
+    }
 
     long size(String name) throws IOException;
 

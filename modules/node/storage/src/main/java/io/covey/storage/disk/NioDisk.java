@@ -1,15 +1,18 @@
 package io.covey.storage.disk;
 
+import io.covey.storage.DirectInput;
 import io.covey.storage.DirectorySync;
 import io.covey.storage.FileNames;
 import io.covey.storage.PrivateFiles;
 import io.covey.storage.StorageException;
 import io.covey.storage.rocksdb.ChunkDatabases;
 import io.covey.storage.rocksdb.RocksDatabases;
+import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -25,6 +28,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +50,9 @@ public final class NioDisk implements Disk {
 
     /** Looked up once, since each look-up reads the list of all mounts. */
     private final FileStore store;
+
+    /** Reused, since only a garbage collection frees a direct buffer. */
+    private @Nullable ByteBuffer directBuffer;
 
     private NioDisk(Path directory, FileChannel lockChannel) throws IOException {
         this.directory = directory;
@@ -215,6 +222,21 @@ public final class NioDisk implements Disk {
             }
             return bytes;
         }
+    }
+
+    @Override
+    public InputStream readUncached(String name) throws IOException {
+        Path file = directory.resolve(name);
+        return DirectInput.isSupported(file)
+                ? new DirectInput(file, directBuffer())
+                : new BufferedInputStream(Files.newInputStream(file));
+    }
+
+    private synchronized ByteBuffer directBuffer() {
+        if (directBuffer == null) {
+            directBuffer = DirectInput.allocateBuffer();
+        }
+        return directBuffer;
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.covey.storage.FileNames;
 import io.covey.storage.LogFormat;
 import io.covey.storage.StorageException;
 import io.covey.storage.disk.Disk;
+import java.io.DataInputStream;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -134,6 +135,26 @@ public record SnapshotFile(int partition, long position, boolean synced) {
             disk.delete(unfinished);
         } catch (IOException second) {
             failure.addSuppressed(second);
+        }
+    }
+
+    /**
+     * Verifies the file's checksums without holding it in memory.
+     *
+     * @throws CorruptFileException if the file is damaged
+     * @throws java.io.EOFException if it is too short
+     */
+    public static void verify(DataInputStream in) throws IOException {
+        byte[] header = new byte[HEADER_BYTES];
+        in.readFully(header);
+        ByteReader fields = new ByteReader(header, LENGTH_AT, HEADER_BYTES - LENGTH_AT);
+        int length = fields.i32();
+        int crc = fields.i32();
+        if (fields.i32() != LogFormat.crc(header, 0, HEADER_BYTES - 4)) {
+            throw new CorruptFileException("its header fails its checksum");
+        }
+        if (crc != (int) LogFormat.crc(in, length, new byte[BUFFER_BYTES]).getValue() || in.read() >= 0) {
+            throw new CorruptFileException("it fails its checksum");
         }
     }
 

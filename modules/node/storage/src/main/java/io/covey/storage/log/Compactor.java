@@ -65,6 +65,7 @@ final class Compactor {
     private final PartitionFiles[] filesOf;
     private final ManifestWriter manifest;
     private final SnapshotSchedule schedule;
+    private final DamagedFiles damaged;
     private final Thread thread = new Thread(this::run, "covey-snapshots");
     private final Object lock = new Object();
     private final Object reserveLock = new Object();
@@ -110,6 +111,7 @@ final class Compactor {
         this.filesOf = filesOf;
         this.manifest = new ManifestWriter(disk, reserve, log, filesOf);
         this.schedule = new SnapshotSchedule(filesOf);
+        this.damaged = new DamagedFiles(log, filesOf);
         this.writtenAtNanos = new long[filesOf.length];
         Arrays.fill(writtenAtNanos, System.nanoTime());
         thread.setDaemon(true);
@@ -118,6 +120,10 @@ final class Compactor {
 
     ManifestWriter manifest() {
         return manifest;
+    }
+
+    DamagedFiles damaged() {
+        return damaged;
     }
 
     void start() {
@@ -258,6 +264,9 @@ final class Compactor {
     }
 
     private void compactIfDue() throws IOException {
+        if (!full && damaged.repair(this::writeSnapshot)) {
+            wanted = true;
+        }
         long logBytesMax = Math.max(settings.logBytesMin(), snapshotBytes());
         if (reserve.isTight(usableBytes)) {
             log.rollEarly(reserve.margin() / 2);
@@ -266,11 +275,11 @@ final class Compactor {
             wanted = false;
             compact();
         }
-        schedule.writeDue(!full && !reserve.isTight(usableBytes), this::shortenReplay);
+        schedule.writeDue(!full && !reserve.isTight(usableBytes), this::writeSnapshot);
         reportedCompactionFailure = false;
     }
 
-    private void shortenReplay(int partition) throws IOException {
+    private void writeSnapshot(int partition) throws IOException {
         if (!closed) {
             snapshot(partition);
             checkFreeSpace();
@@ -471,6 +480,7 @@ final class Compactor {
         reserve.writeWithFullReserve(bytes, () -> file.write(disk, written.version(), written.bytes()));
         filesOf[partition].recordSnapshot(written.position(), bytes);
         writtenAtNanos[partition] = System.nanoTime();
+        damaged.snapshotWritten(partition);
         events.snapshotWritten(bytes, System.nanoTime() - before);
         deleteOlder(partition, written.position());
     }

@@ -10,6 +10,7 @@ import io.covey.protocol.SplicedBytes;
 import io.covey.storage.Durability;
 import io.covey.storage.LogFormat;
 import io.covey.storage.RecoveredReplica;
+import io.covey.storage.ScrubStatus;
 import io.covey.storage.StorageEvents;
 import io.covey.storage.StorageSettings;
 import io.covey.storage.StorageStatistics;
@@ -47,6 +48,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
     private final DiskReserve reserve;
     private final LogSyncer synchronizer;
     private final Compactor compactor;
+    private final Scrubber scrubber;
     private final SyncFailureRecovery syncRecovery;
     private final PartitionFiles[] filesOf;
     private final Runnable release;
@@ -102,6 +104,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
             filesOf[i] = new PartitionFiles();
         }
         this.compactor = new Compactor(disk, log, chunks, reserve, settings, events, filesOf);
+        this.scrubber = new Scrubber(disk, log, filesOf, chunks, compactor, settings.scrubIntervalMillis());
         this.syncRecovery = new SyncFailureRecovery(disk, log, settings, events, filesOf);
         this.synchronizer =
                 new LogSyncer(log, disk, settings.syncIntervalMillis(), events, syncRecovery, compactor::compactSoon);
@@ -111,6 +114,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
         compactor.manifest().continueFrom(manifest);
         synchronizer.start();
         compactor.start();
+        scrubber.start();
     }
 
     public PartitionFiles files(int partition) {
@@ -469,12 +473,18 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
         return compactor.statistics();
     }
 
+    /** Returns the results of the background scrub. Thread-safe. */
+    public ScrubStatus scrubStatus() {
+        return scrubber.status();
+    }
+
     /** Syncs all files and stops the background threads. No batch may be applied afterwards. */
     @Override
     public void close() {
         if (closed.getAndSet(true)) {
             return; // syncing the closed log would be recorded as a disk failure
         }
+        scrubber.close();
         compactor.close();
         synchronizer.close();
         try {

@@ -34,7 +34,8 @@ public final class SegmentLog {
     public static final class Segment {
         public final long base;
         private final long[] lastOfPartition;
-        private long end;
+        private volatile long end;
+        private volatile boolean deleted;
 
         public Segment(long base, int partitions) {
             this.base = base;
@@ -54,6 +55,11 @@ public final class SegmentLog {
 
         public long end() {
             return end;
+        }
+
+        /** Returns whether compaction has begun to delete the file. */
+        boolean isDeleted() {
+            return deleted;
         }
 
         /** Returns the position of the partition's newest record in this segment, or -1. */
@@ -412,6 +418,23 @@ public final class SegmentLog {
         return segments.stream().map(segment -> segment.base).toList();
     }
 
+    /** Returns all segments, oldest first. */
+    synchronized List<Segment> all() {
+        return List.copyOf(segments);
+    }
+
+    /** Returns the position up to which a segment's records are in its file. */
+    synchronized long writtenEnd(Segment segment) {
+        return Math.min(segment.end(), written);
+    }
+
+    /** Rolls the segment if it is the active one, so that compaction can delete it. */
+    synchronized void retire(Segment segment) throws IOException {
+        if (segment == newest()) {
+            rollEarly(0);
+        }
+    }
+
     /** Returns the closed segments, oldest first. */
     synchronized List<Segment> complete() {
         return List.copyOf(segments.subList(0, segments.size() - 1));
@@ -426,6 +449,7 @@ public final class SegmentLog {
         synchronized (this) {
             oldest = segments.get(0);
         }
+        oldest.deleted = true;
         disk.delete(LogFormat.name(oldest.base));
         synchronized (this) {
             segments.remove(oldest);

@@ -30,6 +30,29 @@ public interface ChunkDatabase extends AutoCloseable {
         void visit(SharedChunk chunk);
     }
 
+    /** The key at which {@link #verify} continues. */
+    final class Cursor {
+        byte[] key = {};
+        private boolean atEnd;
+
+        public boolean isAtEnd() {
+            return atEnd;
+        }
+
+        public void markEnd() {
+            atEnd = true;
+        }
+    }
+
+    /**
+     * Verifies about this many bytes from the cursor on, as a restart would find them on the device, and advances the
+     * cursor. Returns the number of bytes.
+     */
+    long verify(Cursor cursor, long bytesMax) throws IOException;
+
+    /** Returns whether the files and their index could be opened again after a {@link #close}. */
+    boolean canReopen() throws IOException;
+
     /** Returns the index of the last successful {@link #write}. */
     Index index() throws IOException;
 

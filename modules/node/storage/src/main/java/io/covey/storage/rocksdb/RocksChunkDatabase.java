@@ -8,6 +8,7 @@ import io.covey.bucket.model.UnknownFormatException;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.storage.CorruptFileException;
+import io.covey.storage.DirectInput;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -68,7 +69,10 @@ public final class RocksChunkDatabase implements ChunkDatabase {
     /** Shared by all partitions. The operating system's page cache does most of the caching. */
     private static final Cache BLOCKS = new LRUCache(8L << 20, 2);
 
+    private static final long VERIFY_READ_BYTES = 256 << 10;
+
     private final Path path;
+    private final Mode mode;
     private final Options options = options();
     private final CompactRangeOptions compaction = new CompactRangeOptions();
     private final RocksDB database;
@@ -91,6 +95,7 @@ public final class RocksChunkDatabase implements ChunkDatabase {
 
     RocksChunkDatabase(Path path, Mode mode) throws IOException {
         this.path = path;
+        this.mode = mode;
         options.setBestEffortsRecovery(mode == Mode.SALVAGE);
         try {
             database = mode == Mode.WRITE
@@ -275,6 +280,61 @@ public final class RocksChunkDatabase implements ChunkDatabase {
                 iterator.status();
             }
             return true;
+        });
+    }
+
+    @Override
+    public long verify(Cursor cursor, long bytesMax) throws IOException {
+        return withSecondInstance(DirectInput.isSupported(path.resolve("CURRENT")), second -> {
+            try (ReadOptions ahead = new ReadOptions().setReadaheadSize(VERIFY_READ_BYTES);
+                    RocksIterator iterator = second.newIterator(ahead)) {
+                long bytes = 0;
+                byte[] firstByte = new byte[1]; // RocksDB verifies the whole value, so it need not be copied
+                for (iterator.seek(cursor.key); iterator.isValid() && bytes < bytesMax; iterator.next()) {
+                    bytes += KEY_BYTES + (long) iterator.value(firstByte);
+                }
+                iterator.status();
+                if (iterator.isValid()) {
+                    cursor.key = iterator.key();
+                } else {
+                    cursor.markEnd();
+                }
+                return bytes;
+            }
+        });
+    }
+
+    @Override
+    public boolean canReopen() throws IOException {
+        try {
+            var unused = withSecondInstance(false, second -> second.get(INDEX_KEY) != null);
+            return true;
+        } catch (CorruptFileException corrupt) {
+            return false;
+        }
+    }
+
+    private interface Inspection<T> {
+        T run(RocksDB second) throws RocksDBException;
+    }
+
+    /** Opens the files again, read-only, because this instance has cached their manifest, indexes and some blocks. */
+    private <T> T withSecondInstance(boolean direct, Inspection<T> inspection) throws IOException {
+        return call(() -> {
+            if (mode == Mode.WRITE) {
+                database.disableFileDeletions(); // a file that a compaction deletes would count as missing
+            }
+            try (Options uncached = options();
+                    RocksDB second = RocksDB.openReadOnly(
+                            uncached.setUseDirectReads(direct)
+                                    .setTableFormatConfig(new BlockBasedTableConfig().setNoBlockCache(true)),
+                            path.toString())) {
+                return inspection.run(second);
+            } finally {
+                if (mode == Mode.WRITE) {
+                    database.enableFileDeletions();
+                }
+            }
         });
     }
 

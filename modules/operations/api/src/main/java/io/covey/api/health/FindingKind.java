@@ -19,6 +19,9 @@ public enum FindingKind {
             CRITICAL,
             "Check or replace the node's volume. Writes that are not synced would be lost in a power failure."),
     STORAGE_FULL(CRITICAL, "Free space on the node's volume, raise storage.max-size, or shorten the queues."),
+    FILES_DAMAGED(
+            WARNING,
+            "Check the node's disk and log. Without another replica, restore a backup or accept the loss with storage.recovery=salvage."),
     NODE_DOWN(CRITICAL, "Start it, or remove it with `covey remove-node`."),
     NODE_NOT_READY(CRITICAL, "Check its log and /health/ready."),
     CLIENTS_STALLED(CRITICAL, "If no other finding names a node, check the CPU and disk load of all nodes."),
@@ -47,6 +50,7 @@ public enum FindingKind {
     ZONE_HOLDS_QUORUM(WARNING, "Spread the nodes evenly over at least three zones."),
     CONFIGURATION_DIFFERS(WARNING, "Give all nodes the same files and plugins."),
     BACKUP_OVERDUE(WARNING, "Check the job that runs `covey backup`."),
+    SCRUB_OVERDUE(WARNING, "Check the node's log, or raise storage.scrub-interval."),
     BRIDGE_DOWN(CRITICAL, "Check the remote broker, and run `covey bridges NAME --test`."),
     BRIDGE_DEGRADED(WARNING, "See `covey bridges` and the log."),
     BRIDGE_DROPS(CRITICAL, "The log names the messages."),

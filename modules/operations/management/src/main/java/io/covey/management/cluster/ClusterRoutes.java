@@ -152,6 +152,7 @@ public final class ClusterRoutes implements Routes {
                 .toList();
         boolean drains = !drain.drainProgress().state().equals("serving");
         SpillUsage onDisk = spill.get();
+        long lastScrubMillis = Math.round(meters.sum(Metric.STORAGE_SCRUB_TIMESTAMP_SECONDS) * 1_000);
         ConfigurationState settings = configuration.get();
         List<String> hidden = settings.hiddenKeys();
         return new NodeStatus(
@@ -179,6 +180,7 @@ public final class ClusterRoutes implements Routes {
                                 (long) meters.sum(Metric.MEMORY_DISCONNECTS),
                                 metrics.dropped(DropReason.SESSION_CLOSED))),
                 onDisk.bytesMax() > 0 ? queuesOnDisk(onDisk) : null,
+                lastScrubMillis > 0 ? lastScrubMillis : null,
                 plugins.isEmpty() ? null : plugins,
                 hidden.isEmpty() ? null : hidden,
                 settings.restartRequired().isEmpty() ? null : settings.restartRequired());

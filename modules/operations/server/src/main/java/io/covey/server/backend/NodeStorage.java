@@ -107,6 +107,10 @@ public final class NodeStorage implements StorageEvents, AutoCloseable {
         }
         logContents(path);
         this.metrics.watch(journal::statistics);
+        this.metrics.watchScrub(journal::scrubStatus);
+        if (settings.cluster() != null && settings.cluster().buckets().backupCount() > 0) {
+            journal.chunks().markReplicated();
+        }
         this.metrics.recovered(
                 replicas.stream().filter(RecoveredReplica::isIntact).count(),
                 replicas.stream().filter(copy -> copy.damage() != null).count(),

@@ -13,7 +13,9 @@ import io.covey.observability.Meters;
 import io.covey.observability.Metric;
 import io.covey.server.backend.Backend;
 import io.covey.server.backend.NodeStorage;
+import io.covey.storage.ScrubStatus;
 import io.covey.storage.disk.DiskActivity;
+import io.covey.storage.log.DiskJournal;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -23,6 +25,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,6 +82,7 @@ public final class OwnFindings {
                         found.add(FindingKind.NODE_REJOINING.of(node, node + " is rejoining after its exclusion")));
         status.degraded().stream().map(OwnFindings::of).forEach(found::add);
         addStalls(status, found);
+        addScrub(found);
         if (meters.sum(Metric.STORAGE_FULL) > 0 && status.own() == null) {
             found.add(FindingKind.STORAGE_FULL.of(
                     name,
@@ -167,6 +171,27 @@ public final class OwnFindings {
         if (millis >= STALLED_MILLIS && status.own() == null) {
             found.add(FindingKind.CLIENTS_STALLED.of(
                     name, "client requests on " + name + " have been pending for " + millis / 1_000 + " s"));
+        }
+    }
+
+    private void addScrub(List<HealthFinding> found) {
+        DiskJournal journal = backend.journal();
+        if (journal == null) {
+            return;
+        }
+        ScrubStatus scrub = journal.scrubStatus();
+        if (!scrub.damagedPartitions().isEmpty()) {
+            String partitions =
+                    scrub.damagedPartitions().stream().map(String::valueOf).collect(Collectors.joining(", "));
+            found.add(FindingKind.FILES_DAMAGED
+                    .of(name, name + " has damaged files that are not repaired yet: partition " + partitions)
+                    .withCount(scrub.damagedPartitions().size())
+                    .criticalIf(!journal.chunks().isReplicated()));
+        }
+        if (scrub.overdue()) {
+            found.add(FindingKind.SCRUB_OVERDUE.of(
+                    name,
+                    "the scrub of " + name + " is overdue: no pass has completed for twice storage.scrub-interval"));
         }
     }
 

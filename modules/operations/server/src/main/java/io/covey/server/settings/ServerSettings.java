@@ -228,11 +228,12 @@ public record ServerSettings(
         }
         StorageSettings defaults = StorageSettings.of(durability);
         return new StorageSettings(
-                durability,
-                configuration.get(StorageKeys.RESERVE),
-                defaults.logBytesMin(),
-                defaults.segmentBytes(),
-                configuration.millis(StorageKeys.SYNC_INTERVAL));
+                        durability,
+                        configuration.get(StorageKeys.RESERVE),
+                        defaults.logBytesMin(),
+                        defaults.segmentBytes(),
+                        configuration.millis(StorageKeys.SYNC_INTERVAL))
+                .withScrubInterval(configuration.get(StorageKeys.SCRUB_INTERVAL).toMillis());
     }
 
     private static String nameOf(Configuration configuration) {

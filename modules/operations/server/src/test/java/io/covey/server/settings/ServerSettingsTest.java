@@ -79,6 +79,7 @@ class ServerSettingsTest {
                 to("batch.turn-interval", "500", ServerSettings::turnIntervalMicros, 500),
                 to("batch.lazy-linger", "20000", s -> s.node().batching().lazyLingerMicros(), 20_000),
                 to("storage.durability", "fsync", s -> storage(s).durability(), Durability.FSYNC),
+                to("storage.scrub-interval", "30d", s -> storage(s).scrubIntervalMillis(), 2_592_000_000L),
                 to("storage.reserve", "5000000", s -> storage(s).reserveBytes(), 5_000_000L),
                 to("management.users-file", "/some/file", s -> s.management().usersFile(), Path.of("/some/file")),
                 to("management.tokens-file", "/some/file", s -> s.management().tokensFile(), Path.of("/some/file")),

@@ -162,6 +162,66 @@ class QueuesOnDiskTest {
         }
     }
 
+    @Test
+    void theScrubRepairsEveryKindOfFileInACluster() throws Exception {
+        List<String> settings = List.of("mqtt.memory-limit=16MB", "cluster.partitions=7", "storage.scrub-interval=1s");
+        try (ClusterProcesses cluster = ClusterProcesses.start(2, settings)) {
+            NumberedBacklog backlog = NumberedBacklog.create(cluster.node(0), "consumer");
+            backlog.publish(cluster.node(0), 10);
+            NodeProcess damaged = cluster.node(1);
+            Waiting.until("the queue is on disk", () -> queueFileBytes(cluster.data(1)) > 5 << 20);
+
+            damageQueueFiles(cluster.data(1));
+            damageFirst(cluster.data(1), ".snap");
+            Waiting.untilDone(
+                    "the snapshot is found", () -> assertThat(damaged.log()).contains(".snap cause="));
+            File segment = damageFirst(cluster.data(1), ".seg");
+
+            Waiting.untilDone("all files are replaced", () -> {
+                assertThat(segment).doesNotExist();
+                assertThat(damaged.log()).contains("deleted damaged queue files that are no longer needed");
+                assertThat(damaged.get("/metrics")).contains("covey_storage_unrepaired_partitions 0.0");
+            });
+            assertThat(damaged.get("/api/v1/nodes")).contains("lastScrubMillis");
+            damaged.kill();
+            assertThat(ReleasedDataTest.covey(
+                            "doctor", "--data", cluster.data(1).toString()))
+                    .contains("no faults");
+            cluster.restart(1);
+            backlog.consumeAll(cluster.node(1));
+        }
+    }
+
+    @Test
+    void theScrubOfAStandaloneNodeNamesThePartitionThatItCannotRepair() throws Exception {
+        Path data = NodeProcess.newData("spilling");
+        NodeProcess node = start(data, "storage.scrub-interval=1s");
+        NumberedBacklog.create(node, "plain").publish(node, 10);
+        Waiting.until("the queue is on disk", () -> queueFileBytes(data) > 5 << 20);
+        String database = filesIn(data.resolve("queues").toFile())
+                .map(File::getName)
+                .filter(name -> name.matches("p[0-9]+"))
+                .findFirst()
+                .orElseThrow();
+
+        damageQueueFiles(data);
+
+        Waiting.untilDone("the finding is shown", () -> assertThat(node.get("/api/v1/nodes"))
+                .contains("files_damaged", "not repaired yet: partition " + database.substring(1)));
+    }
+
+    private static File damageFirst(Path data, String suffix) throws IOException {
+        File file = filesIn(data.toFile())
+                .filter(each -> each.getName().endsWith(suffix))
+                .sorted()
+                .findFirst()
+                .orElseThrow();
+        try (FileChannel channel = FileChannel.open(file.toPath(), StandardOpenOption.WRITE)) {
+            channel.write(ByteBuffer.wrap(new byte[] {1, 2, 3, 4}), 20);
+        }
+        return file;
+    }
+
     private static long queueFileBytes(Path data) {
         return queueFiles(data).mapToLong(File::length).sum();
     }

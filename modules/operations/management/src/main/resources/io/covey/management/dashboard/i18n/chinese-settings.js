@@ -111,6 +111,7 @@ export default {
   'storage.spill': '长队列是否从内存转移到磁盘；false：队列受 mqtt.memory-limit 限制；storage.durability=memory 时忽略',
   'storage.max-size': '此节点磁盘上排队消息的最大总量，包括备份副本；其文件可能占用 1.5 倍空间；0：卷容量的一半与未被其他数据占用空间的 60 % 中的较小者；快照超过卷容量的八分之一时会更小',
   'storage.copy-delay': '节点因 SIGTERM 停止后，其他节点开始复制其排队消息之前的宽限期；其间这些消息少一个在线副本；0：立即复制',
+  'storage.scrub-interval': '后台数据巡检的间隔；巡检以最高 8 MiB/s 的速度校验日志、快照和队列文件，并修复损坏；0：不巡检',
   'storage.backup-max-age': '最近一次在线备份超过此时长后，`covey status` 发出警告并触发 CoveyBackupOverdue；0：不要求备份',
   'storage.recovery': 'strict：文件损坏且没有完好副本时不启动；salvage：使用损坏位置之前的数据启动，并丢弃所有节点都无法读取的排队消息',
   'storage.copy-rate': '分区迁移后向此节点复制排队消息的速率上限',
