@@ -1,6 +1,5 @@
 package io.covey.cluster.replication;
 
-import io.covey.cluster.ReplicaSyncs;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.PayloadReferences;
 import io.covey.protocol.SplicedBytes;
@@ -68,9 +67,9 @@ final class BatchResponses {
         for (BatchResponse answer : answers) {
             answer.write(bytes.writer());
         }
-        // The replicas come last, where releases before 0.5 ignore them.
+        // One value for each applied batch, reads included, because the reader assigns them by position.
         for (BatchResponse answer : answers) {
-            if (answer instanceof BatchResponse.Applied applied && applied.replicas() != ReplicaSyncs.ALL_MEMBERS) {
+            if (answer instanceof BatchResponse.Applied applied) {
                 bytes.writer().i64(applied.replicas());
             }
         }

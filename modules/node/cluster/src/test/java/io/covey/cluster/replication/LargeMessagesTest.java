@@ -53,6 +53,16 @@ class LargeMessagesTest {
     }
 
     @Test
+    void eachResultKeepsItsOwnReplicasBesideARead() { // [durable before ack]
+        BatchResult empty = new BatchResult(List.of(), RouteDelta.NONE, List.of());
+        BatchResponse[] answers = {
+            new BatchResponse.Applied(empty), new BatchResponse.Applied(empty, 3), new BatchResponse.Applied(empty, 6)
+        };
+
+        assertThat(BatchResponses.read(BatchResponses.toBytes(answers, false))).containsExactly(answers);
+    }
+
+    @Test
     void aReservedAnswerHasAllResultsWithTheSamePayload() {
         byte[] bytes = BatchResponses.toBytes(new BatchResponse[] {page(FIRST), page(SECOND), page(FIRST)}, true);
 
