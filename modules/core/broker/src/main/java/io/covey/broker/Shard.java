@@ -247,7 +247,7 @@ final class Shard implements ShardLifecycle {
                 tracked,
                 new SparkplugPublishes(publishing, clock, memory, retained(), sinkAppends::selects),
                 new Deferrals(tenants, lanes, channels, fanOut, sinkAppends, loop::uniqueLong));
-        TenantAdmission tenantAdmission = new TenantAdmission(tenants, status, limits, drops, features.deferral());
+        TenantAdmission tenantAdmission = new TenantAdmission(tenants, limits, drops, features.deferral());
         this.admission = new Admission(state, limits, tenantAdmission, events, drops, tracing, features);
 
         this.eventReports = new EventReports(loop, status, drops, eventInterest, lanes, registry, local);

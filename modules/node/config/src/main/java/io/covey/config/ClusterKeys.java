@@ -118,7 +118,7 @@ public final class ClusterKeys {
                     + " Covey 0.5 possible; auto: the newest that all"
                     + " nodes support")
             .remedy(
-                    "To upgrade from a lower version, set auto on Covey 0.5 and reload, or take a backup, stop all nodes and start them without the hold (docs/guides/operate/upgrading.md)")
+                    "From Covey 0.5, first set it to auto and reload. From 0.4 or older, take a backup, stop all nodes, and remove this key (docs/guides/operate/upgrading.md)")
             .reloadableFromFile()
             .choice("auto", List.of("auto", "14", "15"));
 

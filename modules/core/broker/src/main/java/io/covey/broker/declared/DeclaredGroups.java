@@ -129,7 +129,7 @@ public final class DeclaredGroups {
         return latest;
     }
 
-    /** Measures the declared groups. Requires {@link #isSupported}. */
+    /** Measures the declared groups. */
     public void list(Consumer<QueryPage<DeclaredGroup>> done) {
         queries.submit(
                 queries.ranking(new DeclaredGroupsQuery(), GROUPS_MAX),
@@ -144,7 +144,7 @@ public final class DeclaredGroups {
                 });
     }
 
-    /** Removes a declaration. Requires {@link #isSupported}. */
+    /** Removes a declaration. */
     public void undeclare(String filter, boolean force, Consumer<Removal> done) {
         loop.submit(() -> {
             boolean[] reported = {false};

@@ -3,7 +3,6 @@ package io.covey.broker.publish;
 import io.covey.broker.registry.SessionHandle;
 import io.covey.broker.runtime.DropReporter;
 import io.covey.broker.runtime.ShardLimits;
-import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.MessageSource;
 import io.covey.broker.tenant.LocalTenant;
 import io.covey.broker.tenant.ShardTenants;
@@ -30,7 +29,6 @@ public final class TenantAdmission {
             new Violation(ReasonCode.NOT_AUTHORIZED, "the Response Topic is in another tenant than the Topic Name");
 
     private final ShardTenants tenants;
-    private final ShardStatus status;
     private final ShardLimits limits;
     private final DropReporter drops;
     private final PublishFeatures.Deferral deferral;
@@ -53,14 +51,9 @@ public final class TenantAdmission {
     }
 
     public TenantAdmission(
-            ShardTenants tenants,
-            ShardStatus status,
-            ShardLimits limits,
-            DropReporter drops,
-            PublishFeatures.Deferral deferral) {
+            ShardTenants tenants, ShardLimits limits, DropReporter drops, PublishFeatures.Deferral deferral) {
         this.deferral = deferral;
         this.tenants = tenants;
-        this.status = status;
         this.limits = limits;
         this.drops = drops;
     }

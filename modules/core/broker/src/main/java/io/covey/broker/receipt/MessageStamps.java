@@ -3,7 +3,6 @@ package io.covey.broker.receipt;
 import io.covey.broker.publish.Publication;
 import io.covey.broker.publish.SinkInput;
 import io.covey.broker.publish.Violation;
-import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.MessageSource;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.model.SelfTestClient;
@@ -42,13 +41,11 @@ final class MessageStamps {
             "the User Property " + Message.ID_PROPERTY + " must have 1 to " + TrackedMessage.ID_CHARS_MAX
                     + " characters");
 
-    private final ShardStatus status;
     private final EventLoop loop;
     private String idPrefix = "";
     private long lastId;
 
-    MessageStamps(ShardStatus status, EventLoop loop) {
-        this.status = status;
+    MessageStamps(EventLoop loop) {
         this.loop = loop;
     }
 

@@ -53,7 +53,7 @@ public final class TrackedPublishes implements PublishFeatures.Receipts {
         this.status = status;
         this.lanes = lanes;
         this.whenReceived = whenReceived;
-        this.stamps = new MessageStamps(status, loop);
+        this.stamps = new MessageStamps(loop);
     }
 
     @Override

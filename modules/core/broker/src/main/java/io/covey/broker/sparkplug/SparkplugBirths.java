@@ -4,7 +4,6 @@ import io.covey.broker.memory.ShardMemory;
 import io.covey.broker.registry.SessionHandle;
 import io.covey.broker.retained.RetainedMessages;
 import io.covey.broker.runtime.ShardClock;
-import io.covey.broker.runtime.ShardStatus;
 import io.covey.protocol.Message;
 import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.SparkplugMetrics;
@@ -32,7 +31,6 @@ final class SparkplugBirths implements ShardMemory.Cache {
     private static final int ENTRY_BYTES = 256;
 
     private final ShardClock clock;
-    private final ShardStatus status;
     private final ShardMemory memory;
     private final RetainedMessages retained;
     private final Predicate<String> selectedBySink;
@@ -45,14 +43,8 @@ final class SparkplugBirths implements ShardMemory.Cache {
     /** A birth for one connection. It never expires if that connection has published it. */
     private record Cached(String clientId, long epoch, SparkplugMetrics metrics, long expiresAtMillis, long bytes) {}
 
-    SparkplugBirths(
-            ShardClock clock,
-            ShardStatus status,
-            ShardMemory memory,
-            RetainedMessages retained,
-            Predicate<String> selectedBySink) {
+    SparkplugBirths(ShardClock clock, ShardMemory memory, RetainedMessages retained, Predicate<String> selectedBySink) {
         this.clock = clock;
-        this.status = status;
         this.memory = memory;
         this.retained = retained;
         this.selectedBySink = selectedBySink;

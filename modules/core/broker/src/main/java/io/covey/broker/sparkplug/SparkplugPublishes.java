@@ -31,7 +31,7 @@ public final class SparkplugPublishes implements PublishFeatures.Sparkplug {
             ShardMemory memory,
             RetainedMessages retained,
             Predicate<String> selectedBySink) {
-        this.births = new SparkplugBirths(clock, context.status(), memory, retained, selectedBySink);
+        this.births = new SparkplugBirths(clock, memory, retained, selectedBySink);
         memory.evictFrom(births);
         this.certificates = new SparkplugCertificates(context);
     }

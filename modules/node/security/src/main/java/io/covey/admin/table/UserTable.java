@@ -53,6 +53,7 @@ public final class UserTable {
         ATTRIBUTES("attributes", "clientattrs"),
         NAMESPACE("namespace");
 
+        @SuppressWarnings("ImmutableEnumChecker") // Set.of is immutable
         private final Set<String> names;
 
         Column(String... names) {

@@ -285,10 +285,4 @@ public final class SharedGroupChecker {
     private boolean lostItsNodeMeanwhile(SubscriptionChecker member, Published message) {
         return member.lostItsNodeBetween(message.firstSentMicros - UNNOTICED_MICROS_MAX, History.NEVER);
     }
-
-    /** Returns whether the message may have been routed to a dead node before its failure was detected. */
-    private boolean nodeEndedMeanwhile(Published message) {
-        return history.anyEndedBetween(
-                message.firstSentMicros - UNNOTICED_MICROS_MAX, message.firstSentMicros + WAIT_MICROS_MAX);
-    }
 }
