@@ -135,7 +135,7 @@ class RunningReloadTest {
                 assertThat(node.reload("listeners.new.host=127.0.0.1", "listeners.new.port=" + port))
                         .isEmpty();
 
-                try (Socket client = new Socket("127.0.0.1", port)) {
+                try (Socket client = new Socket(InetAddress.getLoopbackAddress(), port)) {
                     assertThat(connects(client, "")).isTrue();
                 }
             }
@@ -157,13 +157,13 @@ class RunningReloadTest {
         List<String> proxied = List.of("listeners.tcp.proxy-protocol=true");
         String header = "PROXY TCP4 192.0.2.1 192.0.2.2 1000 1883\r\n";
         try (ManagedNode node = new ManagedNode(data, with(proxied, "listeners.tcp.proxy-addresses=10.0.0.7"));
-                Socket early = new Socket("127.0.0.1", node.port())) {
+                Socket early = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
             assertThat(early.getInputStream().read()).isEqualTo(-1);
 
             assertThat(node.reload(with(proxied, "listeners.tcp.proxy-addresses=127.0.0.1")))
                     .isEmpty();
 
-            try (Socket client = new Socket("127.0.0.1", node.port())) {
+            try (Socket client = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
                 assertThat(connects(client, header)).isTrue();
             }
         }

@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 final class GroupDirectory {
 
     private static final int NOT_FOUND = 404;
-    private static final int CONFLICT = 409;
 
     private final Vertx vertx;
     private final RunningBroker broker;

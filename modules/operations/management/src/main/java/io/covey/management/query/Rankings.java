@@ -16,7 +16,6 @@ import java.util.List;
 
 /** Runs {@link RankedQuery}s for the routes. Futures complete on the management event loop. */
 public final class Rankings {
-    private static final int CONFLICT = 409;
 
     private final Vertx vertx;
     private final RunningBroker broker;
