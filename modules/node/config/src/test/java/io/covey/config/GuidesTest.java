@@ -9,8 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.api.Test;
 
 /** The guides for operators of other brokers name keys that there are. */
 class GuidesTest {
@@ -20,28 +19,39 @@ class GuidesTest {
     private static final Pattern KEY =
             Pattern.compile("`(?<key>\\.?[a-z][a-z-]*(?:\\.(?:[a-z-]+|<name>|NAME))*)(?:: [^`]*)?`");
 
-    @ParameterizedTest
-    @EnumSource(OtherBroker.class)
-    void everyKeyInTheTableIsKnown(OtherBroker broker) throws IOException {
+    @Test
+    void everyKeyInTheGuidesIsKnown() throws IOException {
         List<String> keys = new ArrayList<>();
-        for (String line : Files.readAllLines(ROOT.resolve(broker.guide()))) {
-            String[] cells = line.split(" \\| ", -1);
-            if (!line.startsWith("| ") || cells.length < 3) {
-                continue;
-            }
-            Matcher found = KEY.matcher(cells[1]);
-            String section = "";
-            while (found.find()) {
-                String written = found.group("key").replaceAll("<name>|NAME", "name");
-                String key = written.startsWith(".") ? section + written : written;
-                if (key.indexOf('.') > 0) {
-                    keys.add(key);
-                    section = key.substring(0, key.lastIndexOf('.'));
+        for (OtherBroker broker : OtherBroker.values()) {
+            for (String line : Files.readAllLines(ROOT.resolve(broker.guide()))) {
+                String[] cells = line.split(" \\| ", -1);
+                if (!line.startsWith("| ")) {
+                    // Outside a table, only its section tells a key from a file name.
+                    keysIn(line).stream()
+                            .filter(key -> isKnown(key.substring(0, key.indexOf('.'))))
+                            .forEach(keys::add);
+                } else if (cells.length >= 3) {
+                    keys.addAll(keysIn(cells[1]));
                 }
             }
         }
 
         assertThat(keys).isNotEmpty().allMatch(GuidesTest::isKnown);
+    }
+
+    private static List<String> keysIn(String text) {
+        List<String> keys = new ArrayList<>();
+        Matcher found = KEY.matcher(text);
+        String section = "";
+        while (found.find()) {
+            String written = found.group("key").replaceAll("<name>|NAME", "name");
+            String key = written.startsWith(".") ? section + written : written;
+            if (key.indexOf('.') > 0) {
+                keys.add(key);
+                section = key.substring(0, key.lastIndexOf('.'));
+            }
+        }
+        return keys;
     }
 
     private static boolean isKnown(String key) {

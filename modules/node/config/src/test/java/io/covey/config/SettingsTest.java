@@ -102,7 +102,8 @@ class SettingsTest {
 
         assertThatThrownBy(() -> ConfigurationLoader.load(null, Map.of(), List.of(key + "=" + wrong)))
                 .isInstanceOf(ConfigurationException.class)
-                .hasMessage(key + ": 'not this!' (from --set) is not allowed; expected " + setting.allowedValues());
+                .hasMessage(key + ": 'not this!' (from --set) is not allowed; expected " + setting.allowedValues()
+                        + (setting.remedy().isEmpty() ? "" : ". " + setting.remedy()));
     }
 
     @ParameterizedTest
