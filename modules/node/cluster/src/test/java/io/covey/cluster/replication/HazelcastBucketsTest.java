@@ -29,7 +29,7 @@ import io.covey.protocol.ByteReader;
 import io.covey.routing.ShardAddress;
 import io.covey.testkit.GatewayResponse;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -269,7 +269,7 @@ class HazelcastBucketsTest {
 
     /** Makes a bucket fail while it applies a batch; it refuses everything from then on. */
     private static boolean fail(BucketHolder holder) {
-        Batch failing = new Batch(new ShardAddress(1, 99), 1, 0, Collections.singletonList(null));
+        Batch failing = new Batch(new ShardAddress(1, 99), 1, 0, Arrays.asList(new Command.ReadNodes(), null));
         assertThatThrownBy(() -> holder.bucket()
                         .apply(failing, new ApplyContext(1, ApplyContext.STANDALONE_TERM, true, id -> true, 0)))
                 .isInstanceOf(NullPointerException.class);

@@ -27,7 +27,6 @@ public final class SharedGroupChecker {
     /** The maximum time until other nodes detect a node's failure. */
     private static final long UNNOTICED_MICROS_MAX = 12_000_000;
 
-
     /** Allows for the interval of Ticks, and for the time that an acknowledgement takes to reach the bucket. */
     private static final long STALL_SLACK_MILLIS = 2_000;
 
