@@ -157,8 +157,7 @@ public final class Bucket {
         }
         BatchRetryCache.LastBatch last = senders.last(batch.sender());
         if (last != null && last.sequence() == batch.sequence()) {
-            BatchResult again = resultOfRetry(batch, last.result());
-            return new BatchOutcome.Applied(again, last.step(), SyncRules.of(batch, false, again));
+            return new BatchOutcome.Applied(resultOfRetry(batch, last.result()), last.step());
         }
         // A node that was declared dead must rejoin as a new incarnation, even if it reappears in the member list.
         if (!isNext(batch, last) || senders.hasDeparted(batch.sender().node())) {
@@ -188,15 +187,13 @@ public final class Bucket {
                 after.generation() != version.generation());
         state.memoryAccount().setObserver(applyContext.observer());
         state.memoryAccount().drops().start();
-        boolean mayLose = SyncRules.mayLose(batch, state.sessions());
-        BatchRetryCache.LastBatch applied = mutate(batch, step);
+        BatchOutcome.Applied applied = mutate(batch, step);
         state.memoryAccount().drops().stop();
         state.memoryAccount().setObserver(null); // only the owner reports trace events
         if (!batch.isRoutine() || step.spill() != null || step.owner() != step.ownerBefore()) {
             lastWorkMillis = now;
         }
-        return new BatchOutcome.Applied(
-                applied.result(), applied.step(), SyncRules.of(batch, mayLose, applied.result()));
+        return applied;
     }
 
     /** Executes queries without a new version. Their results may show batches that a failover will discard. */
@@ -337,7 +334,7 @@ public final class Bucket {
         }
     }
 
-    private BatchRetryCache.LastBatch mutate(Batch batch, ReplicationStep step) {
+    private BatchOutcome.Applied mutate(Batch batch, ReplicationStep step) {
         mutating = true;
         long timeMillis = Math.max(timeMillis(), step.timeOf(batch));
         if (step.skipsNumbers()) {
@@ -372,7 +369,7 @@ public final class Bucket {
                     batch.sender(), new BatchRetryCache.LastBatch(batch.sequence(), applied, result.forRetryCache()));
         }
         mutating = false;
-        return new BatchRetryCache.LastBatch(batch.sequence(), applied, result);
+        return new BatchOutcome.Applied(result, applied);
     }
 
     /**

@@ -4,6 +4,7 @@ import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.spi.exception.RetryableException;
 import io.covey.broker.spi.BucketGateway;
 import io.covey.bucket.batch.Batch;
+import io.covey.bucket.batch.BatchResult;
 import io.covey.cluster.ReplicaSyncs;
 import io.covey.control.EventLoop;
 import io.covey.storage.format.PayloadPool;
@@ -100,10 +101,7 @@ public final class HazelcastBucketGateway implements BucketGateway {
     HazelcastBucketGateway(HazelcastBuckets buckets, EventLoop loop, int timeoutMillis) {
         this.buckets = buckets;
         this.loop = loop;
-        this.syncs = new ReplicaSyncs(buckets::sync, loop::monotonicMicros, task -> {
-            loop.submit(task);
-            loop.wakeUp();
-        });
+        this.syncs = new ReplicaSyncs(buckets::sync, loop::submit);
         this.timeoutMicros = timeoutMillis * 1_000L;
         this.inFlight = new Attempt[buckets.partitionCount()];
         this.sequences = new long[buckets.partitionCount()];
@@ -281,7 +279,6 @@ public final class HazelcastBucketGateway implements BucketGateway {
                 unknown(attempt, failure == null ? "unanswered" : cause(failure));
             }
         }
-        syncs.send();
         sendAtEndOfTurn(bundle);
     }
 
@@ -321,17 +318,16 @@ public final class HazelcastBucketGateway implements BucketGateway {
                 }
             }
             given.forEach(attempt -> unknown(attempt, "member left"));
-            syncs.abandon();
         });
     }
 
     private void completed(Attempt attempt, BatchResponse onResponse) {
         if (onResponse instanceof BatchResponse.Applied applied) {
-            inFlight[attempt.partition] = null;
-            if (mustSync(attempt.batch, applied.replicas())) {
-                syncs.await(applied.replicas(), buckets.addresses(), attempt.answer.written(applied.result()));
+            if (buckets.isSynced() && !attempt.batch.isRead()) {
+                syncs.await(
+                        applied.replicas(), buckets.addresses(), synced -> synced(attempt, applied.result(), synced));
             } else {
-                attempt.answer.confirmed(applied.result());
+                confirmed(attempt, applied.result());
             }
         } else if (onResponse instanceof BatchResponse.Refused refused) {
             inFlight[attempt.partition] = null;
@@ -344,12 +340,6 @@ public final class HazelcastBucketGateway implements BucketGateway {
         }
     }
 
-    private boolean mustSync(Batch batch, long replicas) {
-        return replicas == ReplicaSyncs.ALL_MEMBERS
-                ? buckets.isSynced() && !batch.isRead()
-                : replicas != ReplicaSyncs.NO_MEMBER;
-    }
-
     private void compareIfOverdue(int partition) {
         long now = loop.monotonicMicros();
         if (unconfirmedSinceMicros[partition] == 0) {
@@ -357,6 +347,22 @@ public final class HazelcastBucketGateway implements BucketGateway {
         } else if (now - unconfirmedSinceMicros[partition] >= COMPARED_AFTER_MICROS) {
             unconfirmedSinceMicros[partition] = now;
             buckets.compareReplicas(partition);
+        }
+    }
+
+    private void confirmed(Attempt attempt, BatchResult result) {
+        inFlight[attempt.partition] = null;
+        attempt.answer.confirmed(result);
+    }
+
+    private void synced(Attempt attempt, BatchResult result, boolean succeeded) {
+        if (inFlight[attempt.partition] != attempt) {
+            return; // abandoned meanwhile
+        }
+        if (succeeded) {
+            confirmed(attempt, result);
+        } else {
+            unknown(attempt, "not synced");
         }
     }
 

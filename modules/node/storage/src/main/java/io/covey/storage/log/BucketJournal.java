@@ -3,7 +3,6 @@ package io.covey.storage.log;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.bucket.batch.ReplicationStep;
-import io.covey.bucket.batch.SyncNeed;
 import io.covey.protocol.SplicedBytes;
 import io.covey.storage.chunk.ChunkStore;
 import io.covey.storage.format.EncodedSnapshot;
@@ -59,7 +58,7 @@ public interface BucketJournal {
         }
 
         @Override
-        public void whenSynced(Consumer<Boolean> listener) {
+        public void whenDurable(Consumer<Boolean> listener) {
             listener.accept(true);
         }
     };
@@ -131,17 +130,18 @@ public interface BucketJournal {
      */
     boolean flush();
 
-    /** Returns whether the results of a batch with this need must wait for {@link #whenSynced}. Thread-safe. */
-    default boolean mustSync(SyncNeed need) {
-        return false;
-    }
-
     /**
-     * Calls the listener, on any thread, once everything flushed so far is synced. Thread-safe.
+     * Calls the listener once everything flushed so far may be acknowledged. With {@code Durability.FSYNC} that is
+     * after the next fsync, on the sync thread; otherwise immediately, on the calling thread.
      *
-     * @param listener receives false if the fsync failed, so that nothing may be acknowledged
+     * @param listener receives false if the fsync failed: nothing may be acknowledged, and the replica must retry
      */
-    void whenSynced(Consumer<Boolean> listener);
+    void whenDurable(Consumer<Boolean> listener);
+
+    /** Like {@link #whenDurable}, but waits for an fsync with any durability. Thread-safe. */
+    default void whenSynced(Consumer<Boolean> listener) {
+        whenDurable(listener);
+    }
 
     /**
      * Sets the listener that is called, on any thread, when log compaction needs a partition's bucket. It should have

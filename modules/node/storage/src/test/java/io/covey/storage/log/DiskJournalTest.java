@@ -384,7 +384,7 @@ class DiskJournalTest {
         CountDownLatch told = new CountDownLatch(1);
 
         assertThat(node.step()).isTrue();
-        node.journal.whenSynced(synced -> {
+        node.journal.whenDurable(synced -> {
             durable.set(synced);
             told.countDown();
         });

@@ -6,7 +6,6 @@ import io.covey.bucket.batch.Batch;
 import io.covey.bucket.batch.BatchCodec;
 import io.covey.bucket.batch.BatchOutcome;
 import io.covey.bucket.batch.ReplicationStep;
-import io.covey.bucket.batch.SyncNeed;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.BucketLimits;
@@ -134,11 +133,8 @@ public final class TestNode {
 
     /** Waits until all written batches are on the device. */
     public void awaitDurable() throws InterruptedException {
-        if (!journal.mustSync(SyncNeed.DATA)) {
-            return;
-        }
         CountDownLatch synced = new CountDownLatch(1);
-        journal.whenSynced(durable -> {
+        journal.whenDurable(durable -> {
             if (durable) {
                 synced.countDown();
             }
