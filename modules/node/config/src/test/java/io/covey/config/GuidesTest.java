@@ -26,7 +26,7 @@ class GuidesTest {
             for (String line : Files.readAllLines(ROOT.resolve(broker.guide()))) {
                 String[] cells = line.split(" \\| ", -1);
                 if (!line.startsWith("| ")) {
-                    // Outside a table, only its section tells a key from a file name.
+                    // Outside a table, only a known section distinguishes a key from a file name.
                     keysIn(line).stream()
                             .filter(key -> isKnown(key.substring(0, key.indexOf('.'))))
                             .forEach(keys::add);

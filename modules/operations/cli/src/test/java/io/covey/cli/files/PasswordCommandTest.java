@@ -25,7 +25,7 @@ class PasswordCommandTest {
     Path directory;
 
     private final InputStream standardInput = System.in;
-    private final StringWriter told = new StringWriter();
+    private final StringWriter errs = new StringWriter();
 
     @AfterEach
     void giveBackStandardInput() {
@@ -58,7 +58,7 @@ class PasswordCommandTest {
         assertThat(run("x", "passwd", file.toString())).isEqualTo(MISTAKE);
         assertThat(run("x", "start", "--unknown")).isEqualTo(MISTAKE);
 
-        assertThat(told.toString().lines()).hasSize(5).allMatch(line -> line.startsWith("covey: "));
+        assertThat(errs.toString().lines()).hasSize(5).allMatch(line -> line.startsWith("covey: "));
         assertThat(file).doesNotExist();
     }
 
@@ -79,7 +79,7 @@ class PasswordCommandTest {
             assertThat(run("schlüssel\n".getBytes(charset), "passwd", file.toString(), "anna", "--password-stdin"))
                     .isEqualTo(MISTAKE);
         }
-        assertThat(told.toString()).contains("line 1 is not UTF-8 text");
+        assertThat(errs.toString()).contains("line 1 is not UTF-8 text");
     }
 
     private int run(String typed, String... arguments) {
@@ -89,7 +89,7 @@ class PasswordCommandTest {
     private int run(byte[] typed, String... arguments) {
         System.setIn(new ByteArrayInputStream(typed));
         CommandLine commandLine = Main.commandLine();
-        commandLine.setErr(new PrintWriter(told, true));
+        commandLine.setErr(new PrintWriter(errs, true));
         return commandLine.execute(arguments);
     }
 }

@@ -19,7 +19,7 @@ import picocli.CommandLine;
 class HealthCommandTest {
     private static final int MISTAKE = 2;
 
-    private final StringWriter told = new StringWriter();
+    private final StringWriter errs = new StringWriter();
     private HttpServer node;
 
     @BeforeEach
@@ -51,7 +51,7 @@ class HealthCommandTest {
         assertThat(run("health", "live", "--management", address + "/")).isZero();
         assertThat(run("health", "--management", address)).isEqualTo(1);
 
-        assertThat(told.toString()).contains("\"live\" : true", "lease: not held");
+        assertThat(errs.toString()).contains("\"live\" : true", "lease: not held");
     }
 
     @Test
@@ -72,7 +72,7 @@ class HealthCommandTest {
                 .isEqualTo(1);
         assertThat(run("health", "live", "--management", "ftp://127.0.0.1")).isEqualTo(MISTAKE);
         assertThat(run("health", "asleep")).isEqualTo(MISTAKE);
-        assertThat(told.toString()).contains("no response from http://127.0.0.1:" + gone);
+        assertThat(errs.toString()).contains("no response from http://127.0.0.1:" + gone);
     }
 
     @Test
@@ -80,7 +80,7 @@ class HealthCommandTest {
         for (String command : List.of("health", "drain")) {
             for (String address : List.of("localhost:", "http:/localhost", "ftp://localhost", "http://a b")) {
                 assertThat(run(command, "--management", address)).isEqualTo(MISTAKE);
-                assertThat(told.toString())
+                assertThat(errs.toString())
                         .endsWith("covey: --management: '" + address + "' is not allowed; expected http://host:port\n");
             }
         }
@@ -92,19 +92,19 @@ class HealthCommandTest {
         node.stop(0);
 
         assertThat(run("drain", "--management", address)).isEqualTo(MISTAKE);
-        assertThat(told.toString()).isEqualTo("covey: cannot connect to " + address + ": connection refused\n");
+        assertThat(errs.toString()).isEqualTo("covey: cannot connect to " + address + ": connection refused\n");
     }
 
     @Test
     void everyCommandTellsItsOptionsAndTheVersion() {
         for (String command : Main.commandLine().getSubcommands().keySet()) {
             assertThat(run(command, "--help")).as(command).isZero();
-            assertThat(told.toString()).contains("Usage: covey " + command);
+            assertThat(errs.toString()).contains("Usage: covey " + command);
         }
-        told.getBuffer().setLength(0);
+        errs.getBuffer().setLength(0);
         assertThat(run("--help")).isZero();
         assertThat(run("--version")).isZero();
-        assertThat(told.toString()).contains("Usage: covey").containsPattern("\ncovey \\S+ \\(commit \\S+\\)\n$");
+        assertThat(errs.toString()).contains("Usage: covey").containsPattern("\ncovey \\S+ \\(commit \\S+\\)\n$");
     }
 
     @Test
@@ -113,7 +113,7 @@ class HealthCommandTest {
         assertThat(run("start", "--confg", "x")).isEqualTo(MISTAKE);
         assertThat(run("check", "-c", "")).isEqualTo(MISTAKE);
 
-        assertThat(told.toString().lines())
+        assertThat(errs.toString().lines())
                 .containsExactly(
                         "covey: unknown command 'strat'; did you mean start?; see covey --help",
                         "covey: Unknown options: '--confg', 'x'; did you mean --config?; see covey start --help",
@@ -122,7 +122,7 @@ class HealthCommandTest {
 
     private int run(String... arguments) {
         CommandLine commandLine = Main.commandLine();
-        PrintWriter out = new PrintWriter(told, true);
+        PrintWriter out = new PrintWriter(errs, true);
         commandLine.setOut(out).setErr(out);
         return commandLine.execute(arguments);
     }
