@@ -41,6 +41,6 @@ listeners:
 #  members: 192.0.2.1:5701, 192.0.2.2:5701, 192.0.2.3:5701
 #  secret: SECRET                 # generate one with `openssl rand -hex 32`
 
-# Use fsync if acknowledged messages must survive a power failure (docs/concepts/guarantees.md).
+# On an SD card, os writes less, but a power failure can then lose the last messages (docs/concepts/guarantees.md).
 #storage:
-#  durability: fsync
+#  durability: os

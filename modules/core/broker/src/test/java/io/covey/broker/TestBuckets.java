@@ -12,6 +12,7 @@ import io.covey.bucket.batch.BatchResult;
 import io.covey.bucket.batch.DeliveryBudget;
 import io.covey.bucket.batch.MemoryPressure;
 import io.covey.bucket.batch.Spill;
+import io.covey.bucket.batch.SyncNeed;
 import io.covey.bucket.chunk.Chunk;
 import io.covey.bucket.chunk.ChunkSource;
 import io.covey.bucket.chunk.QueuePart;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +69,9 @@ public final class TestBuckets {
 
     /** Whether results lose the messages of their loans, so that shards see a gap. */
     public boolean losesLoans;
+
+    /** The listeners of the batches that wait for a sync, in order; null if none has to. */
+    public @Nullable List<Consumer<Boolean>> syncs;
 
     /** The delivery budget of each owner, or null for none. */
     public @Nullable DeliveryBudget delivery;
@@ -149,7 +154,9 @@ public final class TestBuckets {
     }
 
     private void give(BatchOutcome outcome, BucketGateway.BatchCallback answer) {
-        if (outcome instanceof BatchOutcome.Applied applied) {
+        if (syncs != null && outcome instanceof BatchOutcome.Applied applied && applied.syncNeed() != SyncNeed.NONE) {
+            syncs.add(answer.written(applied.result()));
+        } else if (outcome instanceof BatchOutcome.Applied applied) {
             answer.confirmed(losesLoans ? withoutLentMessages(applied.result()) : applied.result());
         } else if (outcome instanceof BatchOutcome.Read read) {
             answer.confirmed(read.result());

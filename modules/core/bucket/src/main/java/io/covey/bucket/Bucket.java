@@ -157,7 +157,8 @@ public final class Bucket {
         }
         BatchRetryCache.LastBatch last = senders.last(batch.sender());
         if (last != null && last.sequence() == batch.sequence()) {
-            return new BatchOutcome.Applied(resultOfRetry(batch, last.result()), last.step());
+            BatchResult again = resultOfRetry(batch, last.result());
+            return new BatchOutcome.Applied(again, last.step(), SyncRules.of(batch, false, again));
         }
         // A node that was declared dead must rejoin as a new incarnation, even if it reappears in the member list.
         if (!isNext(batch, last) || senders.hasDeparted(batch.sender().node())) {
@@ -187,13 +188,15 @@ public final class Bucket {
                 after.generation() != version.generation());
         state.memoryAccount().setObserver(applyContext.observer());
         state.memoryAccount().drops().start();
-        BatchOutcome.Applied applied = mutate(batch, step);
+        boolean mayLose = SyncRules.mayLose(batch, state.sessions());
+        BatchRetryCache.LastBatch applied = mutate(batch, step);
         state.memoryAccount().drops().stop();
         state.memoryAccount().setObserver(null); // only the owner reports trace events
         if (!batch.isRoutine() || step.spill() != null || step.owner() != step.ownerBefore()) {
             lastWorkMillis = now;
         }
-        return applied;
+        return new BatchOutcome.Applied(
+                applied.result(), applied.step(), SyncRules.of(batch, mayLose, applied.result()));
     }
 
     /** Executes queries without a new version. Their results may show batches that a failover will discard. */
@@ -334,7 +337,7 @@ public final class Bucket {
         }
     }
 
-    private BatchOutcome.Applied mutate(Batch batch, ReplicationStep step) {
+    private BatchRetryCache.LastBatch mutate(Batch batch, ReplicationStep step) {
         mutating = true;
         long timeMillis = Math.max(timeMillis(), step.timeOf(batch));
         if (step.skipsNumbers()) {
@@ -369,7 +372,7 @@ public final class Bucket {
                     batch.sender(), new BatchRetryCache.LastBatch(batch.sequence(), applied, result.forRetryCache()));
         }
         mutating = false;
-        return new BatchOutcome.Applied(result, applied);
+        return new BatchRetryCache.LastBatch(batch.sequence(), applied, result);
     }
 
     /**

@@ -2,28 +2,41 @@ package io.covey.cluster;
 
 import com.hazelcast.cluster.Address;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /**
- * Waits until the replicas of a batch have synced it, with {@code storage.durability=fsync}. Each member has one request
- * in flight, and batches that arrive meanwhile share the next (group commit), so a slow disk delays only its own
- * partitions. Confined to a shard's event loop.
+ * Waits until the replicas of a batch have synced it. Batches share a request to a member, and a slow disk delays only
+ * its own partitions. Confined to a shard's event loop.
+ *
+ * <p>A request does not wait for the previous response, which would double the delay. Requests are only spaced out, by
+ * a part of the member's response time.
  */
 public final class ReplicaSyncs {
     /** Stands for the replicas of a batch whose owner has not named them. */
     public static final long ALL_MEMBERS = -1;
 
-    private final Function<Address, CompletableFuture<?>> requestSync;
-    private final Executor loop;
+    /** Stands for the replicas of a batch that needs no sync. */
+    public static final long NO_MEMBER = 0;
 
-    /** The batches for the next request, for each member with a request in flight. */
-    private final Map<Address, List<Waiter>> next = new HashMap<>();
+    private static final int REQUESTS_PER_RESPONSE_TIME = 4;
+
+    /** Bounds the requests to a member whose disk hangs. */
+    private static final int IN_FLIGHT_MAX = 2 * REQUESTS_PER_RESPONSE_TIME;
+
+    private final Function<Address, CompletableFuture<?>> requestSync;
+    private final LongSupplier clockMicros;
+    private final Executor loop;
+    private final Map<Address, Peer> peers = new HashMap<>();
 
     private static final class Waiter {
         private final Consumer<Boolean> done;
@@ -33,9 +46,30 @@ public final class ReplicaSyncs {
         Waiter(Consumer<Boolean> done) {
             this.done = done;
         }
+
+        void responded(boolean synced) {
+            failed |= !synced;
+            if (--awaited == 0) {
+                done.accept(!failed);
+            }
+        }
     }
 
-    public ReplicaSyncs(Function<Address, CompletableFuture<?>> requestSync, Executor loop) {
+    /** The requests to one member. */
+    private static final class Peer {
+        private final Address address;
+        private final Set<List<Waiter>> inFlight = Collections.newSetFromMap(new IdentityHashMap<>());
+        private List<Waiter> next = new ArrayList<>();
+        private long sentAtMicros;
+        private long responseMicros;
+
+        Peer(Address address) {
+            this.address = address;
+        }
+    }
+
+    public ReplicaSyncs(Function<Address, CompletableFuture<?>> requestSync, LongSupplier clockMicros, Executor loop) {
+        this.clockMicros = clockMicros;
         this.requestSync = requestSync;
         this.loop = loop;
     }
@@ -48,7 +82,10 @@ public final class ReplicaSyncs {
         return 1L << (member.getHost().hashCode() + member.getPort());
     }
 
-    /** Reports whether all replicas have synced. Fails if one is not among the members [durable before ack]. */
+    /**
+     * Reports whether all replicas have synced. Fails if one is not among the members [durable before ack]. Call
+     * {@link #send} afterwards.
+     */
     public void await(long replicas, List<Address> members, Consumer<Boolean> done) {
         Waiter waiter = new Waiter(done);
         long found = 0;
@@ -56,12 +93,7 @@ public final class ReplicaSyncs {
             if ((replicas & bitOf(member)) != 0) {
                 found |= bitOf(member);
                 waiter.awaited++;
-                List<Waiter> queued = next.get(member);
-                if (queued == null) {
-                    request(member, List.of(waiter));
-                } else {
-                    queued.add(waiter);
-                }
+                peers.computeIfAbsent(member, Peer::new).next.add(waiter);
             }
         }
         waiter.failed = replicas != ALL_MEMBERS && found != replicas;
@@ -70,25 +102,47 @@ public final class ReplicaSyncs {
         }
     }
 
-    private void request(Address member, List<Waiter> covered) {
-        next.put(member, new ArrayList<>());
+    /** Sends the requests that are due. The others follow with a later call or response. */
+    public void send() {
+        peers.values().forEach(this::sendIfDue);
+    }
+
+    private void sendIfDue(Peer peer) {
+        if (peer.next.isEmpty() || peer.inFlight.size() >= IN_FLIGHT_MAX) {
+            return;
+        }
+        long now = clockMicros.getAsLong();
+        if (!peer.inFlight.isEmpty() && now - peer.sentAtMicros < peer.responseMicros / REQUESTS_PER_RESPONSE_TIME) {
+            return;
+        }
+        List<Waiter> covered = peer.next;
+        peer.next = new ArrayList<>();
+        peer.inFlight.add(covered);
+        peer.sentAtMicros = now;
         var unused = requestSync
-                .apply(member)
+                .apply(peer.address)
                 .whenCompleteAsync(
-                        (value, failure) -> loop.execute(() -> completed(member, covered, failure == null)),
+                        (value, failure) -> loop.execute(() -> completed(peer, covered, now, failure == null)),
                         Runnable::run);
     }
 
-    private void completed(Address member, List<Waiter> covered, boolean synced) {
-        List<Waiter> queued = next.remove(member);
-        if (queued != null && !queued.isEmpty()) {
-            request(member, queued);
+    private void completed(Peer peer, List<Waiter> covered, long sentAtMicros, boolean synced) {
+        if (peer.inFlight.remove(covered)) {
+            peer.responseMicros = clockMicros.getAsLong() - sentAtMicros;
+            sendIfDue(peer);
+            covered.forEach(waiter -> waiter.responded(synced));
         }
-        for (Waiter waiter : covered) {
-            waiter.failed |= !synced;
-            if (--waiter.awaited == 0) {
-                waiter.done.accept(!waiter.failed);
-            }
+    }
+
+    /** Fails all waiting batches, since they may be waiting for a member that has left. */
+    public void abandon() {
+        List<Waiter> waiters = new ArrayList<>();
+        for (Peer peer : peers.values()) {
+            peer.inFlight.forEach(waiters::addAll);
+            peer.inFlight.clear();
+            waiters.addAll(peer.next);
         }
+        peers.clear();
+        waiters.forEach(waiter -> waiter.responded(false));
     }
 }

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.hazelcast.cluster.Address;
 import java.net.InetAddress;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -17,10 +19,16 @@ class ReplicaSyncsTest {
     private final List<Address> members = Stream.of(1, 2, 3)
             .map(port -> new Address(InetAddress.getLoopbackAddress(), port))
             .toList();
-    private final Map<Integer, CompletableFuture<Object>> requests = new HashMap<>();
+    private final Map<Integer, Queue<CompletableFuture<Object>>> requests = new HashMap<>();
     private final List<String> results = new ArrayList<>();
-    private final ReplicaSyncs syncs = new ReplicaSyncs(
-            member -> requests.computeIfAbsent(member.getPort(), port -> new CompletableFuture<>()), Runnable::run);
+    private long nowMicros;
+    private final ReplicaSyncs syncs = new ReplicaSyncs(this::request, () -> nowMicros, Runnable::run);
+
+    private CompletableFuture<Object> request(Address member) {
+        CompletableFuture<Object> response = new CompletableFuture<>();
+        requests.computeIfAbsent(member.getPort(), port -> new ArrayDeque<>()).add(response);
+        return response;
+    }
 
     private long replicas(int... ports) {
         return Arrays.stream(ports)
@@ -30,10 +38,11 @@ class ReplicaSyncsTest {
 
     private void await(String batch, long replicas) {
         syncs.await(replicas, members, synced -> results.add(batch + " " + synced));
+        syncs.send();
     }
 
     private void respond(int... ports) {
-        Arrays.stream(ports).forEach(port -> requests.remove(port).complete(true));
+        Arrays.stream(ports).forEach(port -> requests.get(port).remove().complete(true));
     }
 
     @Test
@@ -47,7 +56,7 @@ class ReplicaSyncsTest {
 
         respond(1);
         assertThat(results).containsExactly("b true");
-        requests.remove(3).completeExceptionally(new IllegalStateException("disk sync failed"));
+        requests.get(3).remove().completeExceptionally(new IllegalStateException("disk sync failed"));
         assertThat(results).containsExactly("b true", "a false");
     }
 
@@ -68,5 +77,32 @@ class ReplicaSyncsTest {
         respond(3);
 
         assertThat(results).containsExactly("a true");
+    }
+
+    @Test
+    void requestsAreSpacedOutButDoNotWaitForAResponse() {
+        await("first", replicas(1));
+        nowMicros = 4_000;
+        respond(1);
+
+        for (int i = 0; i < 8; i++, nowMicros += 500) {
+            await("batch " + i, replicas(1));
+        }
+        assertThat(requests.get(1)).hasSize(4);
+        respond(1, 1);
+        assertThat(results).containsExactly("first true", "batch 0 true", "batch 1 true", "batch 2 true");
+    }
+
+    @Test
+    void requestsToAHungMemberAreBoundedAndFailWhenAMemberLeaves() {
+        for (int i = 0; i < 100; i++) {
+            await("batch", replicas(1, 2));
+        }
+        assertThat(requests.get(1)).hasSize(8);
+
+        syncs.abandon();
+        respond(1, 2);
+
+        assertThat(results).hasSize(100).containsOnly("batch false");
     }
 }

@@ -17,7 +17,7 @@ public final class StorageKeys {
                     + " replica running; os: also a crash of all processes; fsync: also a power loss on all"
                     + " machines; see docs/concepts/guarantees.md")
             .knownAs("durable_sessions.enable", "persistence/mode", "persistence")
-            .choice("os", List.of("memory", "os", "fsync"));
+            .choice("fsync", List.of("memory", "os", "fsync"));
 
     public static final Key<Duration> SYNC_INTERVAL = KEYS.define("storage.sync-interval")
             .describe("how long written data may wait for fsync with storage.durability=os, which is what a power loss"

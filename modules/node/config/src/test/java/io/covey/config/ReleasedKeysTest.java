@@ -10,8 +10,15 @@ import org.junit.jupiter.params.provider.CsvFileSource;
 /** Checks that existing configuration files keep their meaning. The list of keys changes only with a release. */
 class ReleasedKeysTest {
     /** The defaults that the next release changes. The changelog lists each under its upgrade steps. */
-    private static final Map<String, String> CHANGED =
-            Map.of("auth.bind-sessions", "true", "management.trust-local", "auto", "cluster.encryption", "permissive");
+    private static final Map<String, String> CHANGED = Map.of(
+            "auth.bind-sessions",
+            "true",
+            "management.trust-local",
+            "auto",
+            "cluster.encryption",
+            "permissive",
+            "storage.durability",
+            "fsync");
 
     @ParameterizedTest
     @CsvFileSource(resources = "/released-keys.tsv", delimiter = '\t', quoteCharacter = '\'')

@@ -4,6 +4,7 @@ import io.covey.broker.spi.BucketGateway;
 import io.covey.bucket.batch.Batch;
 import io.covey.bucket.batch.BatchOutcome;
 import io.covey.control.EventLoop;
+import io.covey.storage.log.BucketJournal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -31,16 +32,22 @@ final class LocalBucketGateway implements BucketGateway {
     /** The results of the current iteration. Confined to the bucket thread. */
     private List<PendingReply> replies = new ArrayList<>();
 
-    private record PendingReply(BatchCallback answer, @Nullable BatchOutcome outcome) {
-        void deliver(boolean written) {
+    /** Whether one of them must wait for a sync. Confined to the bucket thread. */
+    private boolean isSyncNeeded;
+
+    private record PendingReply(BatchCallback answer, @Nullable BatchOutcome outcome, boolean mustSync) {
+        /** @param awaitingSync receives the listener of a batch that waits for a sync */
+        void deliver(boolean written, List<Consumer<Boolean>> awaitingSync) {
             if (outcome instanceof BatchOutcome.Rejected refused) {
                 answer.refused(refused.rejection());
             } else if (outcome instanceof BatchOutcome.Read read) {
                 answer.confirmed(read.result());
-            } else if (written && outcome instanceof BatchOutcome.Applied applied) {
-                answer.confirmed(applied.result());
-            } else {
+            } else if (!written || !(outcome instanceof BatchOutcome.Applied applied)) {
                 answer.unknown("not written to disk");
+            } else if (mustSync) {
+                awaitingSync.add(answer.written(applied.result()));
+            } else {
+                answer.confirmed(applied.result());
             }
         }
     }
@@ -96,22 +103,30 @@ final class LocalBucketGateway implements BucketGateway {
      * Adds a result to the current iteration. Call it on the bucket thread. The outcome is null if the journal could
      * not store the batch.
      */
-    void add(BatchCallback answer, @Nullable BatchOutcome outcome) {
-        replies.add(new PendingReply(answer, outcome));
+    void add(BatchCallback answer, @Nullable BatchOutcome outcome, boolean mustSync) {
+        replies.add(new PendingReply(answer, outcome, mustSync));
+        isSyncNeeded |= mustSync;
     }
 
     /**
-     * Ends the bucket thread's iteration and returns a callback that delivers its results, or null if there are none.
-     * The caller must invoke the callback once, on any thread, with whether the journal stored the batches. Batches
-     * that were not stored are reported to the shard with an unknown outcome.
+     * Ends the bucket thread's iteration: delivers its results, and requests the sync that some of them need.
+     *
+     * @param written whether the journal has stored the batches; otherwise their outcome is unknown
      */
-    @Nullable
-    Consumer<Boolean> endTurn() {
+    void endTurn(boolean written, BucketJournal journal) {
         if (replies.isEmpty()) {
-            return null;
+            return;
         }
         List<PendingReply> turn = replies;
         replies = new ArrayList<>();
-        return written -> loop.submit(() -> turn.forEach(each -> each.deliver(written)));
+        List<Consumer<Boolean>> awaitingSync = new ArrayList<>(); // confined to the event loop
+        loop.submit(() -> turn.forEach(each -> each.deliver(written, awaitingSync)));
+        if (written && isSyncNeeded) {
+            journal.whenSynced(synced -> {
+                loop.submit(() -> awaitingSync.forEach(listener -> listener.accept(synced)));
+                loop.wakeUp();
+            });
+        }
+        isSyncNeeded = false;
     }
 }

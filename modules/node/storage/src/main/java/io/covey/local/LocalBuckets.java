@@ -275,9 +275,7 @@ public final class LocalBuckets implements AutoCloseable {
     }
 
     private void work(List<ApplyTask> turn) {
-        boolean onlyReads = true;
         for (ApplyTask work : turn) {
-            onlyReads &= work.batch.isRead();
             @Nullable BatchOutcome outcome;
             try {
                 outcome = apply(work);
@@ -289,20 +287,12 @@ public final class LocalBuckets implements AutoCloseable {
                 haltSwitch.halt("bucket " + work.partition + " failed while applying a batch", failure);
                 return;
             }
-            work.gateway.add(work.answer, outcome);
+            boolean mustSync = outcome instanceof BatchOutcome.Applied applied && journal.mustSync(applied.syncNeed());
+            work.gateway.add(work.answer, outcome, mustSync);
         }
         boolean written = journal.flush();
-        List<Consumer<Boolean>> deliveries = new ArrayList<>();
         for (ApplyTask work : turn) {
-            Consumer<Boolean> delivery = work.gateway.endTurn();
-            if (delivery != null) {
-                deliveries.add(delivery);
-            }
-        }
-        if (onlyReads) {
-            deliveries.forEach(delivery -> delivery.accept(written));
-        } else {
-            journal.whenDurable(durable -> deliveries.forEach(delivery -> delivery.accept(written && durable)));
+            work.gateway.endTurn(written, journal);
         }
     }
 

@@ -8,7 +8,7 @@ public enum Durability {
     MEMORY,
     /**
      * Every replica writes the message before the acknowledgement, and syncs it within 100 ms. The message survives
-     * when all processes are killed.
+     * when all processes are killed. The state of QoS 2 flows is synced at once.
      */
     OS,
     /**

@@ -226,7 +226,7 @@ class LocalBucketsOnDiskTest {
         }
 
         @Override
-        public void whenDurable(Consumer<Boolean> told) {
+        public void whenSynced(Consumer<Boolean> told) {
             told.accept(true);
         }
     }

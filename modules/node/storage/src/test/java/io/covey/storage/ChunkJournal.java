@@ -85,11 +85,6 @@ public final class ChunkJournal implements BucketJournal, AutoCloseable {
     }
 
     @Override
-    public void whenDurable(Consumer<Boolean> listener) {
-        listener.accept(true);
-    }
-
-    @Override
     public void whenSynced(Consumer<Boolean> listener) {
         listener.accept(syncs);
     }

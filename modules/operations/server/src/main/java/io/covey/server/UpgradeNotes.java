@@ -10,6 +10,7 @@ import io.covey.config.ManagementKeys;
 import io.covey.config.OidcKeys;
 import io.covey.config.SinkKeys;
 import io.covey.config.SourceKeys;
+import io.covey.config.StorageKeys;
 import io.covey.config.TargetKeys;
 import io.covey.config.TenantKeys;
 import io.covey.server.management.ClientRestrictions;
@@ -28,6 +29,10 @@ public final class UpgradeNotes {
     private static final Pattern JSON_TEMPLATE = Pattern.compile("(?s)^\\s*[\\[{].*\\$\\{");
 
     private static final List<Note> NOTES = List.of(
+            new Note(
+                    configuration -> configuration.isSet(StorageKeys.SYNC_INTERVAL)
+                            && !configuration.isSet(StorageKeys.DURABILITY),
+                    "storage.durability now defaults to fsync, which syncs every message regardless of storage.sync-interval; on an SD card or another slow disk, set storage.durability=os"),
             new Note(
                     configuration -> identifiesClients(configuration) && !configuration.isSet(AuthKeys.BIND_SESSIONS),
                     "auth.bind-sessions now defaults to true, so a session belongs to the first user who opens it; if user"

@@ -24,6 +24,7 @@ class UpgradeNotesTest {
             delimiter = '|',
             textBlock =
                     """
+storage.sync-interval=10s | storage.durability=os | storage.durability now
 auth.password-file=p | auth.bind-sessions=true | auth.bind-sessions now
 auth.password-file=p | access.rules=allow all | clients without rules
 auth.password-file=p | access.open-events=true | access.open-events now

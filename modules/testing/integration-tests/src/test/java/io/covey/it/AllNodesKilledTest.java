@@ -20,7 +20,7 @@ class AllNodesKilledTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theWholeClusterIsKilledAndLosesNothingThatWasAcknowledged(boolean fsync) throws Exception {
-        List<String> settings = fsync ? List.of("storage.durability=fsync") : List.of();
+        List<String> settings = fsync ? List.of() : List.of("storage.durability=os");
         try (ClusterProcesses cluster = ClusterProcesses.start(3, settings);
                 NumberedTraffic traffic = new NumberedTraffic()) {
             for (int i = 0; i < 2; i++) {

@@ -46,6 +46,9 @@ class ClusterSimulationTest {
         assertMostSeedsSpill(
                 reports.stream().map(ClusterSimulation.Report::spill).toList());
         assertThePreviousReleaseIsUpgraded(reports);
+        assertThat(reports)
+                .filteredOn(report -> report.faults().stream().anyMatch(line -> line.contains("lose power")))
+                .hasSizeGreaterThan(SEEDS / 10);
         assertThat(reports).filteredOn(report -> report.logged() > 0).hasSizeGreaterThan(SEEDS / 4);
     }
 

@@ -228,6 +228,9 @@ public final class ClusterSimulation {
         } else if (feature instanceof SimulatedBroadcasts && SimulatedBroadcasts.hasRestores(seed)) {
             disturbances.addRedistributingRestores();
         }
+        if (hosts.grid().power().syncIfChosen(seed, tampering)) {
+            disturbances.addPowerCuts();
+        }
         population.start();
         if (addOn == SimulationAddOn.NONE && BadNeighbours.arePartOf(seed, tampering, scenario)) {
             neighbours = new BadNeighbours(new SimulatedClient.Environment(events, history, hosts));

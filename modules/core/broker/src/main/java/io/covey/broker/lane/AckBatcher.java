@@ -86,12 +86,13 @@ public final class AckBatcher implements MergedCommand {
     }
 
     @Override
-    public void take(List<Command> commands, List<Consumer<? super Result>> handlers) {
+    public boolean take(List<Command> commands, List<Consumer<? super Result>> handlers) {
         listed = false;
         long[] arrived = receivedCount == 0 ? NONE : Arrays.copyOf(received, receivedCount);
         Command command = command(arrived);
         commands.add(command);
         handlers.add(result -> confirmed.acknowledged(arrived, result));
+        return false;
     }
 
     /** Queues the collected acknowledgements now, so that the caller's next command cannot overtake them. */

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The bucket applies commands in submission order: a lane retries a batch unchanged until it is confirmed, and sends
  * nothing else meanwhile. Acknowledgements wait in a separate list, merged per session, and go first in the next batch.
+ * The lane does not wait for a batch's sync, but its results do, in order ({@link HeldResults}).
  *
  * <table><caption>States</caption>
  * <tr><td>idle</td><td>no command is queued, or the lane is lingering for more</td></tr>
@@ -49,6 +50,11 @@ public final class Lane implements BucketGateway.BatchCallback, BackPressureSour
     /** A gateway reports an outcome within seconds, even for a partition that is unavailable. */
     static final int STUCK_SECONDS = 60;
 
+    private static final long SYNC_RETRY_MICROS = 50_000;
+
+    /** Is synced at every durability level, and changes nothing, because no session has an empty client id. */
+    private static final List<Command> SYNC_REQUEST = List.of(new Command.ReleaseQos2("", 0, 1));
+
     private static final long NEVER = Long.MAX_VALUE;
 
     private final NodeSettings settings;
@@ -62,6 +68,7 @@ public final class Lane implements BucketGateway.BatchCallback, BackPressureSour
     private final BatchEffects effects;
     private final int partition;
     private final BatchLimit limit;
+    private final HeldResults held;
 
     private final ArrayDeque<Command> commands = new ArrayDeque<>();
     private final ArrayDeque<Consumer<? super Result>> handlers = new ArrayDeque<>();
@@ -78,7 +85,14 @@ public final class Lane implements BucketGateway.BatchCallback, BackPressureSour
     private boolean tickAwaited;
 
     private @Nullable Batch inFlight;
-    private final ArrayList<Consumer<? super Result>> awaiting = new ArrayList<>();
+    private ArrayList<Consumer<? super Result>> awaiting = new ArrayList<>();
+
+    /** Whether the next batch must wait for the results of the one in flight. */
+    private boolean isBarrier;
+
+    /** Whether a sync has failed, so that a batch must follow even if no command may. */
+    private boolean syncDue;
+
     private long sentAtMicros;
     private int attempts;
 
@@ -115,6 +129,9 @@ public final class Lane implements BucketGateway.BatchCallback, BackPressureSour
         this.effects = effects;
         this.partition = partition;
         this.limit = new BatchLimit(settings.batching().commandsMax());
+        this.held = new HeldResults(
+                settings.batching().commandsMax() * BatchLimit.GROWTH_MAX,
+                settings.batching().bytesMax());
     }
 
     /**
@@ -208,8 +225,12 @@ public final class Lane implements BucketGateway.BatchCallback, BackPressureSour
         if (inFlight != null || answering || closed) {
             return;
         }
+        if (syncDue) {
+            sendForSync();
+            return;
+        }
         long due = Math.min(urgentDueMicros, lazyDueMicros);
-        if (due == NEVER) {
+        if (due == NEVER || held.blocksLane()) {
             return;
         }
         if (commands.size() >= settings.batching().commandsMax()) {
@@ -265,7 +286,7 @@ public final class Lane implements BucketGateway.BatchCallback, BackPressureSour
         // If both kinds are queued, each gets half of the batch, so that neither starves the other.
         int acknowledgementsMax = max - Math.min(commands.size(), max / 2);
         while (taken.size() < acknowledgementsMax && !acknowledgements.isEmpty()) {
-            acknowledgements.remove().take(taken, awaiting);
+            isBarrier |= acknowledgements.remove().take(taken, awaiting);
         }
         long bytes = 0;
         long bytesMax = settings.batching().bytesMax();
@@ -296,6 +317,15 @@ public final class Lane implements BucketGateway.BatchCallback, BackPressureSour
         attempt(new Batch(self, sequence, loop.clusterMillis(), Collections.unmodifiableList(taken)));
     }
 
+    /** Sends a batch without any effect, whose sync covers the held results. */
+    private void sendForSync() {
+        syncDue = false;
+        awaiting.add(result -> {});
+        sentAtMicros = loop.monotonicMicros();
+        attempts = 0;
+        attempt(new Batch(self, ++lastSequence, loop.clusterMillis(), SYNC_REQUEST));
+    }
+
     private boolean tookOnlyPolls() {
         int taken = 0;
         for (int i = 0; i < awaiting.size(); i++) {
@@ -313,13 +343,47 @@ public final class Lane implements BucketGateway.BatchCallback, BackPressureSour
 
     @Override
     public void confirmed(BatchResult result) {
+        if (inFlight != null && !held.isEmpty() && inFlight.commands().equals(SYNC_REQUEST)) {
+            written(result).accept(true); // the partition's new owner never syncs
+            return;
+        }
+        Batch batch = completeBatch(result);
+        if (batch == null) {
+            return;
+        }
+        if (held.isEmpty()) {
+            isBarrier = false;
+            deliver(result, awaiting);
+        } else {
+            held.add(hold(batch, result), false);
+        }
+        proceed();
+    }
+
+    @Override
+    public Consumer<Boolean> written(BatchResult result) {
+        Batch batch = completeBatch(result);
+        if (batch == null) {
+            return synced -> {};
+        }
+        HeldResults.Held waiting = hold(batch, result);
+        held.add(waiting, true); // [durable before ack]
+        syncDue = false;
+        proceed();
+        return synced -> synced(waiting, synced);
+    }
+
+    /** Ends the batch in flight and returns it, or returns null if its results must not be used. */
+    private @Nullable Batch completeBatch(BatchResult result) {
         Batch batch = inFlight;
         long nowMicros = loop.monotonicMicros();
         if (closed || batch == null || !status.mayActAt(nowMicros / 1_000)) {
-            return; // [lease required to serve]: the confirmation came too late
+            return null; // [lease required to serve]: the confirmation came too late
         }
         assert result.results().size() == batch.commands().size() : "expected one result per command";
-        silentSinceMicros = NEVER;
+        if (held.isEmpty()) {
+            silentSinceMicros = NEVER;
+        }
         inFlight = null;
         long micros = nowMicros - sentAtMicros;
         events.batchConfirmed(batch.commands().size(), micros);
@@ -328,10 +392,44 @@ public final class Lane implements BucketGateway.BatchCallback, BackPressureSour
             loop.reportBacklog(fullBatches * micros);
         }
         limit.confirmed(batch.commands().size(), commands.size() + acknowledgements.size(), micros);
+        return batch;
+    }
+
+    private HeldResults.Held hold(Batch batch, BatchResult result) {
+        HeldResults.Held waiting = new HeldResults.Held(batch, result, awaiting, sentAtMicros, isBarrier);
+        awaiting = new ArrayList<>();
+        isBarrier = false;
+        return waiting;
+    }
+
+    private void synced(HeldResults.Held batch, boolean succeeded) {
+        if (closed || !status.mayAct()) {
+            return; // [lease required to serve]
+        }
+        silentSinceMicros = NEVER;
+        held.synced(batch, succeeded);
+        if (!succeeded) {
+            events.batchRetried(BucketGateway.NOT_SYNCED);
+            loop.schedule(SYNC_RETRY_MICROS, () -> {
+                syncDue = held.needsAnotherSync();
+                pump(false);
+            });
+            return;
+        }
+        for (HeldResults.Held next = held.poll(); next != null; next = held.poll()) {
+            deliver(next.result, next.handlers);
+        }
+        proceed();
+    }
+
+    private void deliver(BatchResult result, List<Consumer<? super Result>> resultHandlers) {
         answering = true;
         effects.beforeResults(partition, result);
-        effects.afterResults(partition, result, answer(result.results()));
+        effects.afterResults(partition, result, answer(result.results(), resultHandlers));
         answering = false;
+    }
+
+    private void proceed() {
         pump(false);
         resumePaused();
         budget.resumePaused();
@@ -341,10 +439,10 @@ public final class Lane implements BucketGateway.BatchCallback, BackPressureSour
      * Passes each result to its handler. Returns the callbacks that wait for route propagation, or null if there are
      * none.
      */
-    private @Nullable List<Runnable> answer(List<Result> results) {
+    private @Nullable List<Runnable> answer(List<Result> results, List<Consumer<? super Result>> resultHandlers) {
         List<Runnable> live = null;
         for (int i = 0; i < results.size() && !closed; i++) {
-            Consumer<? super Result> handler = awaiting.get(i);
+            Consumer<? super Result> handler = resultHandlers.get(i);
             try {
                 handler.accept(results.get(i));
             } catch (RuntimeException bug) {
@@ -358,7 +456,7 @@ public final class Lane implements BucketGateway.BatchCallback, BackPressureSour
                 live.add(routed.live());
             }
         }
-        awaiting.clear();
+        resultHandlers.clear();
         return live;
     }
 
@@ -437,7 +535,7 @@ public final class Lane implements BucketGateway.BatchCallback, BackPressureSour
      * that retries for an unavailable partition is not stuck, because that affects all nodes alike. Call it periodically.
      */
     boolean isStuck() {
-        if (closed || (inFlight == null && !answering)) {
+        if (closed || (inFlight == null && !answering && held.isEmpty())) {
             return false;
         }
         long now = loop.monotonicMicros();
@@ -445,8 +543,11 @@ public final class Lane implements BucketGateway.BatchCallback, BackPressureSour
         return now - silentSinceMicros >= STUCK_SECONDS * 1_000_000L;
     }
 
-    /** Returns for how long the current batch has been unconfirmed, including its retries, or 0. */
+    /** Returns for how long the oldest batch has been unconfirmed, including its retries and its sync, or 0. */
     long pendingMicros(long nowMicros) {
+        if (!held.isEmpty()) {
+            return nowMicros - held.oldestSentAtMicros();
+        }
         return closed || inFlight == null ? 0 : nowMicros - sentAtMicros;
     }
 
@@ -458,7 +559,7 @@ public final class Lane implements BucketGateway.BatchCallback, BackPressureSour
 
     /** Returns whether nothing is queued or in flight. */
     boolean isIdle() {
-        return inFlight == null && commands.isEmpty() && acknowledgements.isEmpty();
+        return inFlight == null && held.isEmpty() && commands.isEmpty() && acknowledgements.isEmpty();
     }
 
     /** Drops all commands without calling their handlers. */
@@ -470,6 +571,7 @@ public final class Lane implements BucketGateway.BatchCallback, BackPressureSour
         commands.clear();
         handlers.clear();
         acknowledgements.clear();
+        held.clear();
         paused.clear();
     }
 }

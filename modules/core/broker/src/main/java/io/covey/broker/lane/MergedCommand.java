@@ -7,6 +7,10 @@ import java.util.function.Consumer;
 
 /** Acknowledgements that are collected until their lane sends a batch, and go first in it. */
 public interface MergedCommand {
-    /** Adds the command and the handler of its result to a batch. */
-    void take(List<Command> commands, List<Consumer<? super Result>> handlers);
+    /**
+     * Adds the command and the handler of its result to a batch.
+     *
+     * @return whether the lane's next batch must wait until that handler has run
+     */
+    boolean take(List<Command> commands, List<Consumer<? super Result>> handlers);
 }

@@ -353,8 +353,8 @@ final class LoanFeed {
                         .toArray();
     }
 
-    /** Handles the response to the last report. */
-    void settled(Result.Settled.@Nullable Outcome outcome) {
+    /** Handles the response to a report. Only the last one can {@linkplain LoanReport#awaitsOutcome await an outcome}. */
+    void settled(LoanReport report, Result.Settled.@Nullable Outcome outcome) {
         if (outcome != null && outcome.nextSequence() == Result.Settled.Outcome.DETACHED) {
             detach();
             return;
@@ -368,7 +368,7 @@ final class LoanFeed {
             begunInFlight = List.of();
             consumer.begun(confirmed, outcome);
         }
-        if ((reportedFlags & LoanReport.CLOSED) != 0) {
+        if (report.has(LoanReport.CLOSED)) {
             detach();
         } else if (outcome != null) {
             advance(stream.nowMillis());

@@ -37,20 +37,22 @@ final class QueueReports implements MergedCommand {
     }
 
     @Override
-    public void take(List<Command> commands, List<Consumer<? super Result>> handlers) {
+    public boolean take(List<Command> commands, List<Consumer<? super Result>> handlers) {
         List<LoanFeed> taken = pending;
         pending = new ArrayList<>();
         List<LoanReport> reports = new ArrayList<>(taken.size());
         taken.forEach(feed -> reports.add(feed.takeReport()));
         commands.add(new GroupCommand.Settle(queue, self, reports));
-        handlers.add(result -> settled(taken, ((Result.Settled) result).outcomes()));
+        handlers.add(result -> settled(taken, reports, ((Result.Settled) result).outcomes()));
+        return reports.stream().anyMatch(LoanReport::awaitsOutcome);
     }
 
-    private static void settled(List<LoanFeed> taken, List<Result.Settled.Outcome> outcomes) {
+    private static void settled(List<LoanFeed> taken, List<LoanReport> reports, List<Result.Settled.Outcome> outcomes) {
         int next = 0;
-        for (LoanFeed feed : taken) {
+        for (int i = 0; i < taken.size(); i++) {
+            LoanFeed feed = taken.get(i);
             boolean hasOutcome = next < outcomes.size() && outcomes.get(next).feed() == feed.id;
-            feed.settled(hasOutcome ? outcomes.get(next++) : null);
+            feed.settled(reports.get(i), hasOutcome ? outcomes.get(next++) : null);
         }
     }
 }

@@ -3,11 +3,15 @@ package io.covey.broker.spi;
 import io.covey.bucket.batch.Batch;
 import io.covey.bucket.batch.BatchRejection;
 import io.covey.bucket.batch.BatchResult;
+import java.util.function.Consumer;
 
 /** Sends batches to the owners of buckets. */
 public interface BucketGateway {
     /** The cause of an unknown outcome that no change of the cluster explains, such as a failure to encode the batch. */
     String INTERNAL_ERROR = "failed";
+
+    /** The cause of a retry after a replica has failed to sync, or has left first. */
+    String NOT_SYNCED = "not synced";
 
     /** Returns the partition count, which is the same on every node and never changes. */
     int partitionCount();
@@ -44,8 +48,24 @@ public interface BucketGateway {
 
     /** Receives the response to a batch. */
     interface BatchCallback {
-        /** The owner and every configured backup have the batch, as durably as configured. */
+        /** The owner and every configured backup have the batch, and it needs no sync. Earlier batches still may. */
         void confirmed(BatchResult result);
+
+        /**
+         * The owner and every configured backup have the batch, but its results must wait until they have synced it. The
+         * next batch may be submitted now.
+         *
+         * @return the listener that the gateway calls once, on the event loop, with whether the sync has succeeded
+         */
+        default Consumer<Boolean> written(BatchResult result) {
+            return synced -> {
+                if (synced) {
+                    confirmed(result);
+                } else {
+                    unknown(NOT_SYNCED);
+                }
+            };
+        }
 
         /** The owner rejected the batch and changed nothing. */
         void refused(BatchRejection refusal);

@@ -355,4 +355,79 @@ class LaneTest {
             time.pass(100);
         }
     }
+
+    private final List<String> answered = new ArrayList<>();
+
+    private void send(String name, Command command) {
+        time.turn(() -> lane.submit(command, true, result -> answered.add(name)));
+        time.pass(5);
+    }
+
+    private void sync(int batch, boolean succeeded) {
+        time.turn(() -> buckets.syncs.get(batch).accept(succeeded));
+    }
+
+    @Test
+    void laterBatchesAreSentWhileResultsWaitForTheirSyncInOrder() { // [durable before ack]
+        buckets.syncs = new ArrayList<>();
+        send("a", tick());
+        send("fetch", new Command.Fetch("c", 1, 1));
+        send("b", tick());
+        send("c", tick());
+        assertThat(batchSizes()).hasSize(4);
+        assertThat(answered).isEmpty();
+        assertThat(lane.isIdle()).isFalse();
+
+        sync(1, true);
+        assertThat(answered).containsExactly("a", "fetch", "b");
+        sync(0, false);
+        sync(2, true);
+        time.pass(1_000);
+
+        assertThat(answered).containsExactly("a", "fetch", "b", "c");
+        assertThat(batchSizes()).hasSize(4);
+        assertThat(lane.isIdle()).isTrue();
+    }
+
+    @Test
+    void aHungSyncBoundsWhatIsHeldAndAFailedOneIsRepeatedByALaterBatch() { // [durable before ack]
+        buckets.syncs = new ArrayList<>();
+        time.turn(() -> IntStream.range(0, 5_000).forEach(i -> lane.submit(tick(), true, result -> answered.add(""))));
+        time.pass(1_000);
+        int held = buckets.commands(Command.Tick.class).size();
+        assertThat(held).isBetween(1_024, 2_048);
+        assertThat(lane.pendingMicros(time.nowMicros())).isEqualTo(1_000_000);
+
+        for (int round = 0; round < 2; round++) {
+            int batches = buckets.syncs.size();
+            IntStream.range(0, batches).forEach(batch -> sync(batch, false));
+            time.pass(1_000);
+            assertThat(buckets.syncs).hasSize(batches + 1);
+            assertThat(answered).isEmpty();
+        }
+        sync(buckets.syncs.size() - 1, true);
+
+        assertThat(answered).hasSize(held);
+    }
+
+    @Test
+    void aLaneWhoseSyncNeverEndsIsStuck() {
+        buckets.syncs = new ArrayList<>();
+        send("a", tick());
+        assertThat(lane.isStuck()).isFalse();
+        time.pass(Lane.STUCK_SECONDS * 1_000L);
+        send("b", tick());
+
+        assertThat(lane.isStuck()).isTrue();
+    }
+
+    @Test
+    void heldResultsAreDroppedWhenTheLeaseEnds() { // [lease required to serve]
+        buckets.syncs = new ArrayList<>();
+        send("a", tick());
+        state.setLeaseUntil(0);
+        sync(0, true);
+
+        assertThat(answered).isEmpty();
+    }
 }

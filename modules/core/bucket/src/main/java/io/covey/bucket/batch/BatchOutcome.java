@@ -7,8 +7,9 @@ public sealed interface BatchOutcome {
      *
      * @param result the reply for the sender, to be sent only after the backups have confirmed
      * @param step how the owner applied the batch on the first attempt
+     * @param syncNeed what depends on the batch surviving a power loss
      */
-    record Applied(BatchResult result, ReplicationStep step) implements BatchOutcome {}
+    record Applied(BatchResult result, ReplicationStep step, SyncNeed syncNeed) implements BatchOutcome {}
 
     /** The owner executed a {@linkplain Batch#isRead read}, which changed nothing. */
     record Read(BatchResult result) implements BatchOutcome {}

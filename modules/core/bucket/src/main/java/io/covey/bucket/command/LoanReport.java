@@ -147,6 +147,16 @@ public record LoanReport(
         return (flags & flag) != 0;
     }
 
+    /** Returns whether the report only completes messages and restates the window. */
+    public boolean onlyCompletes() {
+        return !awaitsOutcome() && overdue.length == 0 && failed.isEmpty() && unacknowledged.isEmpty();
+    }
+
+    /** Returns whether the connection's next report depends on the response to this one. */
+    public boolean awaitsOutcome() {
+        return boundCount() > 0 || recall != null || has(CLOSED);
+    }
+
     /** Returns how many messages the report binds to the member. */
     public int boundCount() {
         return begun.length + transferred.length;

@@ -30,6 +30,9 @@ public final class FormatVersion {
     /** The active log segment may end with padding. Earlier releases would report it as corruption. */
     public static final int PADDED_LOG = 15;
 
+    /** An owner can tell a sender that a batch needs no sync. */
+    public static final int OPTIONAL_SYNCS = 15;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 15;
 

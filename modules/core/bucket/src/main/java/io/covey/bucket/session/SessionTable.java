@@ -109,6 +109,12 @@ public final class SessionTable {
         return sessions.wake(clientId);
     }
 
+    /** Returns whether the client id has no session, or only a transient one without a will. */
+    public boolean storesNothingFor(String clientId) {
+        SessionState session = sessions.wake(clientId);
+        return session == null || (session.durable() == null && session.will() == null && session.client() == null);
+    }
+
     /** Returns the session of this client id, or null if the epoch is stale [single session owner]. */
     @Nullable
     SessionState find(String clientId, long epoch) {

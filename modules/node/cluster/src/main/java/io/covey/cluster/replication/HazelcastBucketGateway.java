@@ -4,7 +4,6 @@ import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.spi.exception.RetryableException;
 import io.covey.broker.spi.BucketGateway;
 import io.covey.bucket.batch.Batch;
-import io.covey.bucket.batch.BatchResult;
 import io.covey.cluster.ReplicaSyncs;
 import io.covey.control.EventLoop;
 import io.covey.storage.format.PayloadPool;
@@ -101,7 +100,10 @@ public final class HazelcastBucketGateway implements BucketGateway {
     HazelcastBucketGateway(HazelcastBuckets buckets, EventLoop loop, int timeoutMillis) {
         this.buckets = buckets;
         this.loop = loop;
-        this.syncs = new ReplicaSyncs(buckets::sync, loop::submit);
+        this.syncs = new ReplicaSyncs(buckets::sync, loop::monotonicMicros, task -> {
+            loop.submit(task);
+            loop.wakeUp();
+        });
         this.timeoutMicros = timeoutMillis * 1_000L;
         this.inFlight = new Attempt[buckets.partitionCount()];
         this.sequences = new long[buckets.partitionCount()];
@@ -279,6 +281,7 @@ public final class HazelcastBucketGateway implements BucketGateway {
                 unknown(attempt, failure == null ? "unanswered" : cause(failure));
             }
         }
+        syncs.send();
         sendAtEndOfTurn(bundle);
     }
 
@@ -318,16 +321,17 @@ public final class HazelcastBucketGateway implements BucketGateway {
                 }
             }
             given.forEach(attempt -> unknown(attempt, "member left"));
+            syncs.abandon();
         });
     }
 
     private void completed(Attempt attempt, BatchResponse onResponse) {
         if (onResponse instanceof BatchResponse.Applied applied) {
-            if (buckets.isSynced() && !attempt.batch.isRead()) {
-                syncs.await(
-                        applied.replicas(), buckets.addresses(), synced -> synced(attempt, applied.result(), synced));
+            inFlight[attempt.partition] = null;
+            if (mustSync(attempt.batch, applied.replicas())) {
+                syncs.await(applied.replicas(), buckets.addresses(), attempt.answer.written(applied.result()));
             } else {
-                confirmed(attempt, applied.result());
+                attempt.answer.confirmed(applied.result());
             }
         } else if (onResponse instanceof BatchResponse.Refused refused) {
             inFlight[attempt.partition] = null;
@@ -340,6 +344,12 @@ public final class HazelcastBucketGateway implements BucketGateway {
         }
     }
 
+    private boolean mustSync(Batch batch, long replicas) {
+        return replicas == ReplicaSyncs.ALL_MEMBERS
+                ? buckets.isSynced() && !batch.isRead()
+                : replicas != ReplicaSyncs.NO_MEMBER;
+    }
+
     private void compareIfOverdue(int partition) {
         long now = loop.monotonicMicros();
         if (unconfirmedSinceMicros[partition] == 0) {
@@ -347,22 +357,6 @@ public final class HazelcastBucketGateway implements BucketGateway {
         } else if (now - unconfirmedSinceMicros[partition] >= COMPARED_AFTER_MICROS) {
             unconfirmedSinceMicros[partition] = now;
             buckets.compareReplicas(partition);
-        }
-    }
-
-    private void confirmed(Attempt attempt, BatchResult result) {
-        inFlight[attempt.partition] = null;
-        attempt.answer.confirmed(result);
-    }
-
-    private void synced(Attempt attempt, BatchResult result, boolean succeeded) {
-        if (inFlight[attempt.partition] != attempt) {
-            return; // abandoned meanwhile
-        }
-        if (succeeded) {
-            confirmed(attempt, result);
-        } else {
-            unknown(attempt, "not synced");
         }
     }
 

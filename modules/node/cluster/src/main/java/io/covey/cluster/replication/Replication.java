@@ -2,6 +2,8 @@ package io.covey.cluster.replication;
 
 import com.hazelcast.core.HazelcastInstance;
 import io.covey.bucket.batch.BatchOutcome;
+import io.covey.bucket.batch.SyncNeed;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.cluster.ReplicaSyncs;
 import io.covey.grid.MemberOperation;
 import java.util.ArrayList;
@@ -75,9 +77,14 @@ final class Replication {
 
     /** Records an applied batch and queues it for the backups. */
     void applied(int index, OwnerBatchOperation.Part part, BatchOutcome.Applied outcome, int assignmentVersion) {
-        long replicas = host.storage().isSynced()
-                ? ReplicaSyncs.bitOf(here.getCluster().getLocalMember().getAddress())
-                : ReplicaSyncs.ALL_MEMBERS;
+        // With fsync, a sender of the previous release waits for a sync after every batch.
+        boolean isOptional = outcome.step().format() >= FormatVersion.OPTIONAL_SYNCS;
+        boolean mustSync =
+                host.storage().journal().mustSync(outcome.syncNeed().max(isOptional ? SyncNeed.NONE : SyncNeed.DATA));
+        long replicas = isOptional ? ReplicaSyncs.NO_MEMBER : ReplicaSyncs.ALL_MEMBERS;
+        if (mustSync) {
+            replicas = ReplicaSyncs.bitOf(here.getCluster().getLocalMember().getAddress());
+        }
         anyApplied = true;
         anyLarge |= part.batch().isLarge();
         applied[index] = new Applied(part.partition(), assignmentVersion);
@@ -88,7 +95,7 @@ final class Replication {
                 BackupGroup group = groups.computeIfAbsent(place, added -> new BackupGroup());
                 group.parts.add(new BackupBatchOperation.Part(part.partition(), part.batch(), outcome.step()));
                 group.indexes.add(index);
-                if (replicas != ReplicaSyncs.ALL_MEMBERS) {
+                if (mustSync) {
                     replicas |= ReplicaSyncs.bitOf(place.address());
                 }
             }

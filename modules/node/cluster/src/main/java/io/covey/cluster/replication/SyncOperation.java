@@ -13,7 +13,7 @@ public final class SyncOperation extends MemberOperation {
 
     @Override
     protected void begin() {
-        PartitionHost.of(localMember()).storage().journal().whenDurable(this::synced);
+        PartitionHost.of(localMember()).storage().journal().whenSynced(this::synced);
     }
 
     private void synced(boolean synced) {

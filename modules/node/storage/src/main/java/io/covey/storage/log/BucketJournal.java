@@ -3,6 +3,7 @@ package io.covey.storage.log;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.bucket.batch.ReplicationStep;
+import io.covey.bucket.batch.SyncNeed;
 import io.covey.protocol.SplicedBytes;
 import io.covey.storage.chunk.ChunkStore;
 import io.covey.storage.format.EncodedSnapshot;
@@ -58,7 +59,7 @@ public interface BucketJournal {
         }
 
         @Override
-        public void whenDurable(Consumer<Boolean> listener) {
+        public void whenSynced(Consumer<Boolean> listener) {
             listener.accept(true);
         }
     };
@@ -130,18 +131,17 @@ public interface BucketJournal {
      */
     boolean flush();
 
-    /**
-     * Calls the listener once everything flushed so far may be acknowledged. With {@code Durability.FSYNC} that is
-     * after the next fsync, on the sync thread; otherwise immediately, on the calling thread.
-     *
-     * @param listener receives false if the fsync failed: nothing may be acknowledged, and the replica must retry
-     */
-    void whenDurable(Consumer<Boolean> listener);
-
-    /** Like {@link #whenDurable}, but waits for an fsync with any durability. Thread-safe. */
-    default void whenSynced(Consumer<Boolean> listener) {
-        whenDurable(listener);
+    /** Returns whether the results of a batch with this need must wait for {@link #whenSynced}. Thread-safe. */
+    default boolean mustSync(SyncNeed need) {
+        return false;
     }
+
+    /**
+     * Calls the listener, on any thread, once everything flushed so far is synced. Thread-safe.
+     *
+     * @param listener receives false if the fsync failed, so that nothing may be acknowledged
+     */
+    void whenSynced(Consumer<Boolean> listener);
 
     /**
      * Sets the listener that is called, on any thread, when log compaction needs a partition's bucket. It should have

@@ -3,6 +3,7 @@ package io.covey.storage.log;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.bucket.batch.ReplicationStep;
+import io.covey.bucket.batch.SyncNeed;
 import io.covey.bucket.chunk.Chunk;
 import io.covey.bucket.model.BucketVersion;
 import io.covey.protocol.ByteWriter;
@@ -418,12 +419,8 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
     }
 
     @Override
-    public void whenDurable(Consumer<Boolean> listener) {
-        if (settings.durability() == Durability.FSYNC) {
-            synchronizer.whenSynced(listener);
-        } else {
-            listener.accept(true); // safe: the caller acknowledges nothing after a failed flush
-        }
+    public boolean mustSync(SyncNeed need) {
+        return need == SyncNeed.QOS_2_STATE || (need == SyncNeed.DATA && settings.durability() == Durability.FSYNC);
     }
 
     @Override

@@ -117,7 +117,7 @@ final class LogSyncer {
                 waiting = new ArrayList<>();
                 files = new ArrayList<>();
             }
-            boolean synced = sync(newFiles, !listener.isEmpty(), target, allWritten);
+            boolean synced = sync(newFiles, target, allWritten);
             listener.forEach(each -> each.accept(synced));
         }
     }
@@ -167,14 +167,14 @@ final class LogSyncer {
     }
 
     /** Syncs the log and these files. Returns whether replicas may acknowledge what was written. */
-    private boolean sync(List<UnsyncedFile> newFiles, boolean wanted, long target, boolean allWritten) {
+    private boolean sync(List<UnsyncedFile> newFiles, long target, boolean allWritten) {
         boolean syncRecovering = syncRecovery.isActive();
         if (syncRecovering && !syncRecovery.tryBegin()) {
             return false;
         }
-        // Skip the fsync if nothing new reached the files: it would only add a marker to records that cannot be
-        // written.
-        if (!wanted && !syncRecovering && newFiles.isEmpty() && target <= syncedPosition) {
+        // Skip the fsync if nothing new reached the files: an earlier one has covered the listeners, and another would
+        // only add a marker to records that cannot be written.
+        if (!syncRecovering && newFiles.isEmpty() && target <= syncedPosition) {
             return true;
         }
         DiskActivity.Pending pending = disk.activity().begin(DiskActivity.Kind.SYNC, 0);

@@ -384,7 +384,7 @@ class DiskJournalTest {
         CountDownLatch told = new CountDownLatch(1);
 
         assertThat(node.step()).isTrue();
-        node.journal.whenDurable(synced -> {
+        node.journal.whenSynced(synced -> {
             durable.set(synced);
             told.countDown();
         });

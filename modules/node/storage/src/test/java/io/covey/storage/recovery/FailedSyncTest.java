@@ -101,7 +101,7 @@ class FailedSyncTest {
         List<Boolean> answers = new CopyOnWriteArrayList<>();
 
         node.step();
-        node.journal.whenDurable(answers::add);
+        node.journal.whenSynced(answers::add);
 
         await(() -> !answers.isEmpty());
         assertThat(answers).containsExactly(false);

@@ -6,6 +6,7 @@ import io.covey.bucket.batch.Batch;
 import io.covey.bucket.batch.BatchCodec;
 import io.covey.bucket.batch.BatchOutcome;
 import io.covey.bucket.batch.ReplicationStep;
+import io.covey.bucket.batch.SyncNeed;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.BucketLimits;
@@ -133,8 +134,11 @@ public final class TestNode {
 
     /** Waits until all written batches are on the device. */
     public void awaitDurable() throws InterruptedException {
+        if (!journal.mustSync(SyncNeed.DATA)) {
+            return;
+        }
         CountDownLatch synced = new CountDownLatch(1);
-        journal.whenDurable(durable -> {
+        journal.whenSynced(durable -> {
             if (durable) {
                 synced.countDown();
             }

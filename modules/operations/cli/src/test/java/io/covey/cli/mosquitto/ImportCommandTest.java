@@ -95,7 +95,7 @@ class ImportCommandTest {
                 """
                 listeners.tcp.host=localhost
                 auth.allow-anonymous=true
-                storage.durability=os
+                storage.durability=fsync
                 storage.directory=./data
                 management.trust-local=auto
                 log.file=
@@ -136,7 +136,7 @@ class ImportCommandTest {
                 listeners.tcp.host=0.0.0.0
                 listeners.tcp.port=1884
                 auth.allow-anonymous=false
-                storage.durability=os
+                storage.durability=fsync
                 management.trust-local=false
                 """);
     }

@@ -141,7 +141,7 @@ public final class AdminRequests {
         if (started.get(StorageKeys.DURABILITY).equals("memory")) {
             warnings.add("storage.durability is memory, so this change is lost when "
                     + (started.get(ClusterKeys.ENABLED) ? "the whole cluster" : "the node")
-                    + " restarts; also change the files, or set storage.durability=os");
+                    + " restarts; also change the files, or set storage.durability=fsync");
         }
         return result.stored(warnings);
     }

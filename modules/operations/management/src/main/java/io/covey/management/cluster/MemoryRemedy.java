@@ -21,7 +21,7 @@ public enum MemoryRemedy {
     CONNECTIONS_LIMITED("Add a node, or lower mqtt.connections"),
     QUEUES("Let the consumers catch up, or delete abandoned sessions with `covey sessions`"),
     QUEUES_WITHOUT_SPILL("Let the consumers catch up, or set storage.spill=true"),
-    QUEUES_WITHOUT_DISK("Let the consumers catch up, or set storage.durability=os, since spilling needs a disk"),
+    QUEUES_WITHOUT_DISK("Let the consumers catch up, or set storage.durability=fsync, since spilling needs a disk"),
     BUFFERS("Check the slow consumers with `covey explain`"),
     INCOMING("Check for overloaded nodes and blocked sources");
 

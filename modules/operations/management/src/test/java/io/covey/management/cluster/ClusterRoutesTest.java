@@ -74,7 +74,7 @@ class ClusterRoutesTest {
         }
         assertThat(nodesWith("storage.spill=false")).contains("set storage.spill=true", "queues_without_spill");
         assertThat(nodesWith("storage.durability=memory"))
-                .contains("set storage.durability=os")
+                .contains("set storage.durability=fsync")
                 .doesNotContain("storage.spill");
     }
 

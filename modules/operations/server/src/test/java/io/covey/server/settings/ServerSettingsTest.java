@@ -78,7 +78,7 @@ class ServerSettingsTest {
                 to("batch.linger", "700", s -> s.node().batching().lingerMicros(), 700),
                 to("batch.turn-interval", "500", ServerSettings::turnIntervalMicros, 500),
                 to("batch.lazy-linger", "20000", s -> s.node().batching().lazyLingerMicros(), 20_000),
-                to("storage.durability", "fsync", s -> storage(s).durability(), Durability.FSYNC),
+                to("storage.durability", "os", s -> storage(s).durability(), Durability.OS),
                 to("storage.scrub-interval", "30d", s -> storage(s).scrubIntervalMillis(), 2_592_000_000L),
                 to("storage.reserve", "5000000", s -> storage(s).reserveBytes(), 5_000_000L),
                 to("management.users-file", "/some/file", s -> s.management().usersFile(), Path.of("/some/file")),

@@ -110,7 +110,7 @@ class DegradedNodeTest {
     @Timed
     @Test
     void fiveNodesWithFsync() throws Exception {
-        start(5, "storage.durability=fsync", "cluster.secret=a secret of the degraded cluster");
+        start(5, "cluster.secret=a secret of the degraded cluster");
         survive(0, Fault.SYNC_HANGS, 1);
         survive(3, Fault.DISK_FULL, 1);
         survive(2, Fault.BUS_OUTBOUND_BLOCKED, 1);
@@ -213,7 +213,7 @@ class DegradedNodeTest {
 
     @Test
     void anExcludedNodeReturnsIfTheQuorumNeedsIt() throws Exception {
-        start(3);
+        start(3, "storage.durability=os");
         faults.degrade(2, Fault.SYNC_HANGS, 0);
         awaitFinding(cluster.node(0), "node_excluded node3 disk_stalled");
         Waiting.until(

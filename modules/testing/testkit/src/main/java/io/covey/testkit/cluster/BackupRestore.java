@@ -32,11 +32,18 @@ final class BackupRestore {
     static void run(SimulatedHosts hosts, int throughPartitions) {
         hosts.history.restored();
         SimulatedGrid grid = hosts.grid();
-        List<GridMember> before = grid.alive();
-        PartitionTable table = before.get(0).table();
+        PartitionTable table = grid.alive().get(0).table();
         List<Bucket> backup = throughPartitions == grid.partitions()
                 ? backUp(grid, table)
                 : backUpThrough(hosts, table, throughPartitions);
+        restartAll(hosts, backup);
+    }
+
+    /** Kills all hosts, and forms a cluster of their successors with these buckets. */
+    static void restartAll(SimulatedHosts hosts, List<Bucket> backup) {
+        SimulatedGrid grid = hosts.grid();
+        List<GridMember> before = grid.alive();
+        PartitionTable table = before.get(0).table();
         List<Long> earlierNodes = backup.stream()
                 .flatMapToLong(bucket -> Arrays.stream(bucket.nodes()))
                 .distinct()

@@ -81,7 +81,10 @@ final class ChunkMaintenance {
             due = new Garbage(replica, replica.version().number(), disk.unreferenced(referenced));
             condemned = due;
         }
-        if (!due.ranges.isEmpty() && bugInjector.confirmedNumber(replica) >= due.batchNumber) {
+        // A real replica also waits for a sync, so that a power cut cannot bring back references to the garbage.
+        if (!due.ranges.isEmpty()
+                && !grid.power().isCutImminent()
+                && bugInjector.confirmedNumber(replica) >= due.batchNumber) {
             ChunkRanges garbage = due.ranges.minus(referenced);
             checkIsUnneeded(garbage, replica);
             disk.release(garbage);

@@ -33,6 +33,7 @@ public final class FaultInjector {
     private @Nullable DegradedHosts degraded;
 
     private boolean restores;
+    private boolean cutsPower;
     private boolean redistributes;
     private long lastHealthyMicros;
     private long quietFromMicros;
@@ -105,6 +106,11 @@ public final class FaultInjector {
         restores = !scenario.has(Scenario.Feature.CLOCKS);
     }
 
+    /** Adds power cuts of all machines to the faults, unless a new cluster would take its time from a wrong clock. */
+    public void addPowerCuts() {
+        cutsPower = !scenario.has(Scenario.Feature.CLOCKS) && scenario.zones() == 0;
+    }
+
     /** Like {@link #addRestores}, but half of the restores pass through another partition count. */
     public void addRedistributingRestores() {
         addRestores();
@@ -161,7 +167,9 @@ public final class FaultInjector {
             hosts.join(host); // for the first time
             return;
         }
-        if (restores && scenario.zones() == 0 && events.chance(0.3)) {
+        if (cutsPower && events.chance(0.25)) {
+            cutPower();
+        } else if (restores && scenario.zones() == 0 && events.chance(0.3)) {
             restore();
         } else if (hosts.grid().isPlacedByZones() && events.chance(0.5)) {
             failZone(scenario.zoneOf(host));
@@ -384,6 +392,14 @@ public final class FaultInjector {
                 back.run();
             }
         });
+    }
+
+    private void cutPower() {
+        long millis = events.between(50, 800);
+        note.accept(events.nowMillis() + " ms: all machines lose power in " + millis + " ms");
+        ownerIsolated = true; // no second fault until the cluster has recovered
+        quietAfter(millis + 1);
+        hosts.grid().power().cut(hosts, millis * 1000);
     }
 
     private void restore() {

@@ -10,6 +10,7 @@ import io.covey.bucket.batch.BatchOutcome;
 import io.covey.bucket.batch.BatchRejection;
 import io.covey.bucket.batch.BatchResult;
 import io.covey.bucket.batch.ReplicationStep;
+import io.covey.bucket.batch.SyncNeed;
 import io.covey.bucket.model.BucketVersion;
 import io.covey.control.NodeState;
 import io.covey.protocol.ByteReader;
@@ -89,6 +90,7 @@ final class SimulatedGateway implements BucketGateway {
         private @Nullable BatchResult result;
         private @Nullable BucketVersion version;
         private List<Long> expected = List.of();
+        private boolean mustSync;
 
         Call(int partition, BatchCallback answer) {
             this.partition = partition;
@@ -101,7 +103,8 @@ final class SimulatedGateway implements BucketGateway {
             calls.end(this, confirmed);
         }
 
-        void applied(BatchResult newResult, BucketVersion after, List<Long> backups) {
+        void applied(BatchResult newResult, BucketVersion after, List<Long> backups, SyncNeed need) {
+            mustSync = grid.power().mustSync(need);
             result = newResult;
             version = after;
             expected = backups;
@@ -126,8 +129,13 @@ final class SimulatedGateway implements BucketGateway {
             BatchResult known = result;
             if (!ended && known != null && confirmed.containsAll(expected)) {
                 end(true);
-                grid.lineage().confirmed(partition, Objects.requireNonNull(version));
-                answer.confirmed(known);
+                BucketVersion after = Objects.requireNonNull(version);
+                grid.lineage().confirmed(partition, after);
+                if (mustSync) {
+                    grid.power().sync(partition, after, process, answer.written(known));
+                } else {
+                    answer.confirmed(known);
+                }
             }
         }
 
@@ -226,6 +234,7 @@ final class SimulatedGateway implements BucketGateway {
                 owner.lastWorkMillis = Math.max(owner.lastWorkMillis, bucket.lastWorkMillis());
                 grid.lineage().applied(partition, batch, step);
                 grid.releases().applied(step.format());
+                grid.power().applied(partition, bucket);
                 grid.countLogged(applied.result());
                 spill.applied(owner, partition, bucket);
                 if (step.ownerBefore() != 0 && step.owner() != step.ownerBefore()) {
@@ -240,7 +249,7 @@ final class SimulatedGateway implements BucketGateway {
             }
             BatchResult result = copy(bugInjector.result(applied.result()));
             bugInjector.applied(batch, result);
-            reply(owner, () -> call.applied(result, step.after(), backups));
+            reply(owner, () -> call.applied(result, step.after(), backups, applied.syncNeed()));
         }
     }
 

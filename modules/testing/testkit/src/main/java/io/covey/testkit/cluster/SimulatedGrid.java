@@ -80,6 +80,7 @@ public final class SimulatedGrid {
     private final GridBuckets buckets;
     private final VersionHistory lineage;
     private final SimulatedReleases releases;
+    private final SimulatedPower power;
     private final @Nullable ZonePlanner zones;
     private long silenceMaxMillis = HEARTBEAT_LIMIT_MILLIS;
     private final Map<Long, GridMember> members = new LinkedHashMap<>();
@@ -100,6 +101,7 @@ public final class SimulatedGrid {
         this.host = host;
         this.lineage = lineage;
         this.releases = new SimulatedReleases(scenario.hosts());
+        this.power = new SimulatedPower(events, this);
         this.zones = scenario.zones() == 0 ? null : new ZonePlanner(this, scenario);
         this.buckets = new GridBuckets(events, network, this, zones);
     }
@@ -130,6 +132,10 @@ public final class SimulatedGrid {
 
     public SimulatedReleases releases() {
         return releases;
+    }
+
+    public SimulatedPower power() {
+        return power;
     }
 
     VersionHistory lineage() {

@@ -107,6 +107,8 @@ public enum Tampering {
     OUTCOME_OMITTED,
     /** A delivery that the receiver has rejected counts as acknowledged. */
     REJECTION_ACKNOWLEDGED,
+    /** Results are used before their batch is synced. */
+    SYNC_SKIPPED,
     /** A merging node gives a quorum to a side that another quorum has left behind. */
     STALE_SIDE_RESUMES;
 
@@ -114,6 +116,7 @@ public enum Tampering {
     public boolean mayShowIn(Scenario scenario) {
         return switch (this) {
             case WILL_PUBLISHED_AGAIN, WILL_KEPT_AT_DISCONNECT -> scenario.has(Feature.WILLS);
+            case SYNC_SKIPPED -> !scenario.has(Feature.CLOCKS);
             case WALL_CLOCK_FOLLOWED -> scenario.has(Feature.CLOCKS);
             case WILL_UNTOLD -> scenario.has(Feature.HASTE);
             case RETAINED_LATE, RETAINED_UNKNOWN -> scenario.has(Feature.RETAINED);

@@ -434,7 +434,7 @@ const messages = {
   'memory.queues': '队列',
   'memoryRemedy.queues': '请让消费者赶上进度，或删除废弃的会话。',
   'memoryRemedy.queues_without_spill': '请让消费者赶上进度，或设置 storage.spill=true。',
-  'memoryRemedy.queues_without_disk': '请让消费者赶上进度，或设置 storage.durability=os，因为转移队列需要磁盘。',
+  'memoryRemedy.queues_without_disk': '请让消费者赶上进度，或设置 storage.durability=fsync，因为转移队列需要磁盘。',
   'memory.buffers': '缓冲区',
   'memoryRemedy.buffers': '请检查慢消费者。',
   'memory.incoming': '待存储',

@@ -435,7 +435,7 @@ const messages = {
   'memory.queues': 'Queues',
   'memoryRemedy.queues': 'Let the consumers catch up, or delete abandoned sessions.',
   'memoryRemedy.queues_without_spill': 'Let the consumers catch up, or set storage.spill=true.',
-  'memoryRemedy.queues_without_disk': 'Let the consumers catch up, or set storage.durability=os, since spilling needs a disk.',
+  'memoryRemedy.queues_without_disk': 'Let the consumers catch up, or set storage.durability=fsync, since spilling needs a disk.',
   'memory.buffers': 'Buffers',
   'memoryRemedy.buffers': 'Check the slow consumers.',
   'memory.incoming': 'Incoming',
