@@ -19,7 +19,7 @@ durability_run() {
 : >"$scratch/results"
 user_sets=("${covey_sets[@]}")
 for instance in os fsync; do
-  echo 0 >"$scratch/sync-delay"
+  echo "${sync_delays%%,*}" >"$scratch/sync-delay"
   covey_sets=(--set storage.durability="$instance" "${user_sets[@]}")
   SYNC_DELAY_FILE=$scratch/sync-delay LD_PRELOAD=$scratch/sync-delay.so start_covey
   for ((round = 0; round < warmup_rounds; round++)); do

@@ -19,9 +19,9 @@ public final class LoopVolume {
     private final Path image;
     private boolean mounted;
 
-    private LoopVolume(Path path) {
+    private LoopVolume(Path path, Path image) {
         this.path = path;
-        this.image = Path.of(path + ".img");
+        this.image = image;
     }
 
     /** Skips the test if this machine or user cannot mount an image. */
@@ -33,7 +33,13 @@ public final class LoopVolume {
 
     /** Creates a sparse image beside a directory, and mounts it there. The caller must {@link #delete} it. */
     public static LoopVolume create(Path directory, int mebibytes) throws IOException, InterruptedException {
-        LoopVolume volume = new LoopVolume(Files.createDirectories(directory));
+        return create(directory, Path.of(directory + ".img"), mebibytes);
+    }
+
+    /** Creates a sparse image in a new file, and mounts it on a directory. The caller must {@link #delete} it. */
+    public static LoopVolume create(Path directory, Path image, int mebibytes)
+            throws IOException, InterruptedException {
+        LoopVolume volume = new LoopVolume(Files.createDirectories(directory), image);
         try (RandomAccessFile file =
                 new RandomAccessFile(Files.createFile(volume.image).toFile(), "rw")) {
             file.setLength((long) mebibytes << 20);
@@ -62,7 +68,7 @@ public final class LoopVolume {
     /** Discards the page cache. Kill the node first, so that it does not react to the I/O errors. */
     public void cutPower() throws IOException, InterruptedException {
         // Without the mount, the ioctl would shut down the machine's own file system.
-        if (Files.getAttribute(path, "unix:dev").equals(Files.getAttribute(image, "unix:dev"))) {
+        if (Files.getAttribute(path, "unix:dev").equals(Files.getAttribute(path.resolve(".."), "unix:dev"))) {
             throw new IllegalStateException(path + " is not mounted");
         }
         SmallVolume.asRoot("perl", "-e", SHUT_DOWN, path.toString());

@@ -54,8 +54,8 @@ class PowerCutTest {
     }
 
     @Test
-    void withFsyncAStandaloneNodeLosesNothing() throws Exception {
-        ClusterProcesses node = nodes.start(1, "storage.durability=fsync", RARE_SYNCS);
+    void byDefaultAStandaloneNodeLosesNothing() throws Exception {
+        ClusterProcesses node = nodes.start(1, RARE_SYNCS);
         try (NumberedTraffic traffic = new NumberedTraffic()) {
             traffic.begin(node);
             for (int cut = 0; cut < 3; cut++) {
@@ -68,8 +68,8 @@ class PowerCutTest {
     }
 
     @Test
-    void withFsyncAClusterLosesNothing() throws Exception {
-        ClusterProcesses cluster = nodes.start(3, "storage.durability=fsync", RARE_SYNCS);
+    void byDefaultAClusterLosesNothing() throws Exception {
+        ClusterProcesses cluster = nodes.start(3, RARE_SYNCS);
         try (NumberedTraffic traffic = new NumberedTraffic()) {
             traffic.subscribe("reader", cluster.portsFrom(0));
             traffic.publish("writer-qos1", 1, cluster.portsFrom(1));

@@ -23,6 +23,9 @@ enum SoakAction {
     KILL_BACKUPS(site -> SoakNodeActions.kill(site, site.options.backups)),
     KILL_MAJORITY(site -> SoakNodeActions.kill(site, SoakNodeActions.majority(site))),
     KILL_ALL(site -> SoakNodeActions.kill(site, site.cluster.runningNodes().size())),
+    POWER_CUT(site -> SoakNodeActions.cutPower(site, 1)),
+    POWER_CUT_ALL(
+            site -> SoakNodeActions.cutPower(site, site.cluster.runningNodes().size())),
     KILL_TWICE(SoakNodeActions::killTwice),
     KILL_BRIDGE(SoakNodeActions::killBridge),
     FREEZE(SoakNodeActions::freeze),
@@ -58,6 +61,11 @@ enum SoakAction {
 
     void run(SoakSite site) throws Exception {
         body.run(site);
+    }
+
+    /** Returns whether the action needs ext4 volumes, because a tmpfs has no device. */
+    boolean cutsPower() {
+        return this == POWER_CUT || this == POWER_CUT_ALL;
     }
 
     /** Returns the name on the command line. */

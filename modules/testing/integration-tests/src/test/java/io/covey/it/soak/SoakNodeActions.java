@@ -38,6 +38,25 @@ final class SoakNodeActions {
         }
     }
 
+    /** Cuts the power of some nodes, and half of the time kills another one at the same moment. */
+    static void cutPower(SoakSite site, int count) throws IOException, InterruptedException {
+        int failing = Math.min(
+                count + site.random.nextInt(2), site.cluster.runningNodes().size());
+        List<Integer> nodes = site.drawNodes(failing);
+        site.ledger.setOutage(failing > site.options.backups || failing >= majority(site));
+        site.cluster.kill(nodes);
+        for (int node : nodes.subList(0, count)) {
+            site.devices.get(node).cutPower();
+        }
+        for (int node : nodes.subList(0, count)) {
+            site.devices.get(node).reboot();
+        }
+        for (int node : nodes) {
+            site.cluster.launch(List.of(node));
+            site.sleepBetween(0, 4_000 / failing);
+        }
+    }
+
     /** Kills a node, and again while it starts or copies its replicas. */
     static void killTwice(SoakSite site) throws IOException, InterruptedException {
         List<Integer> node = site.drawNodes(1);

@@ -30,9 +30,10 @@ final class SoakOptions {
             names = "--actions",
             split = ",",
             paramLabel = "NAME",
-            description = "draw only from these: ${COMPLETION-CANDIDATES}")
+            description =
+                    "draw only from these: ${COMPLETION-CANDIDATES}. The default is all but the power cuts, which put the volumes on ext4")
     List<SoakAction> actions = Stream.of(SoakAction.values())
-            .filter(action -> action != SoakAction.OFFLINE && action != SoakAction.RETURN)
+            .filter(action -> action != SoakAction.OFFLINE && action != SoakAction.RETURN && !action.cutsPower())
             .toList();
 
     @Option(
@@ -100,6 +101,10 @@ final class SoakOptions {
                 + parsed.originalArgs().stream()
                         .map(each -> each.matches("[\\w./,=-]+") ? " " + each : " '" + each.replace("'", "'\\''") + "'")
                         .collect(Collectors.joining());
+    }
+
+    boolean cutsPower() {
+        return Stream.concat(actions.stream(), steps.stream()).anyMatch(SoakAction::cutsPower);
     }
 
     boolean hasDefaultStallTimeout() {

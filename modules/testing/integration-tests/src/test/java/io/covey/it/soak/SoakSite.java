@@ -7,6 +7,7 @@ import io.covey.it.NodeProcess;
 import io.covey.it.SmallVolume;
 import io.covey.it.cluster.NodeFaults;
 import io.covey.it.ledger.MessageLedger;
+import io.covey.it.power.LoopVolume;
 import io.covey.testkit.LoopbackPorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,6 +47,9 @@ final class SoakSite {
     private final Path remoteData = NodeProcess.newData("remote");
     private volatile NodeProcess remote;
 
+    /** The volume of each node if the run cuts the power, and otherwise empty. */
+    final List<LoopVolume> devices = new ArrayList<>();
+
     /** Mounts the volumes, and starts everything but the cluster and its clients. */
     SoakSite(SoakOptions options, SoakCleanup cleanup) throws Exception {
         this.options = options;
@@ -80,10 +84,8 @@ final class SoakSite {
     private List<SmallVolume> mountVolumes(SoakCleanup cleanup) throws IOException, InterruptedException {
         List<SmallVolume> volumes = new ArrayList<>();
         for (int i = 0; i <= options.nodes; i++) {
-            SmallVolume volume =
-                    SmallVolume.mount(directory.resolve(SoakCluster.name(i) + "-volume"), options.volumeMib);
+            SmallVolume volume = mount(directory.resolve(SoakCluster.name(i) + "-volume"), cleanup);
             volumes.add(volume);
-            cleanup.add(volume::unmount);
             cleanup.add(() -> {
                 if (!ledger.violations().isEmpty()) {
                     Authority.run(List.of(
@@ -92,6 +94,20 @@ final class SoakSite {
             });
         }
         return volumes;
+    }
+
+    private SmallVolume mount(Path path, SoakCleanup cleanup) throws IOException, InterruptedException {
+        if (options.cutsPower()) {
+            SmallVolume ram = SmallVolume.mount(Path.of(path + "-device"), options.volumeMib + 1);
+            cleanup.add(ram::unmount);
+            LoopVolume device = LoopVolume.create(path, ram.path().resolve("image"), options.volumeMib);
+            cleanup.add(device::delete);
+            devices.add(device);
+            return new SmallVolume(path);
+        }
+        SmallVolume volume = SmallVolume.mount(path, options.volumeMib);
+        cleanup.add(volume::unmount);
+        return volume;
     }
 
     private List<SmallVolume> plainDirectories() throws IOException {

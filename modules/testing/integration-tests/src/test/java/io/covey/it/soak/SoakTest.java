@@ -3,6 +3,7 @@ package io.covey.it.soak;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.it.ExternalTools;
+import io.covey.it.power.LoopVolume;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -26,6 +27,18 @@ class SoakTest {
         ExternalTools.missing(System.getProperty("user.name").equals("root") ? null : "mounting volumes needs root");
 
         int status = Soak.execute("--seed", "1", "--steps", STEPS);
+
+        assertThat(status)
+                .as("exit status; the output above has the timeline and the ledger")
+                .isZero();
+    }
+
+    @Test
+    void theWorkloadSurvivesPowerCuts() throws Exception { // [durable before ack, exactly once]
+        ExternalTools.require("psql", "openssl");
+        LoopVolume.require();
+
+        int status = Soak.execute("--seed", "2", "--steps", "offline,power-cut,power-cut-all,return,power-cut");
 
         assertThat(status)
                 .as("exit status; the output above has the timeline and the ledger")
