@@ -37,7 +37,7 @@ final class SyncRules {
         return switch (command.type()) {
             case ACKNOWLEDGE -> isClient(((Command.Acknowledge) command).clientId());
             case FETCH -> isClient(((Command.Fetch) command).clientId());
-            case RECONCILE -> true;
+            case RECONCILE, RECORD_EVENTS -> true; // reading the events syncs them
             case SETTLE_LOANS ->
                 ((GroupCommand.Settle) command).reports().stream().allMatch(LoanReport::onlyCompletes);
             case OPEN_SESSION -> {
@@ -82,6 +82,8 @@ final class SyncRules {
         return switch (command.type()) {
             case RECEIVE_QOS2, RELEASE_QOS2 -> true;
             case ACKNOWLEDGE -> ((Command.Acknowledge) command).received().length > 0;
+            case SETTLE_LOANS ->
+                ((GroupCommand.Settle) command).reports().stream().anyMatch(report -> report.transferred().length > 0);
             default -> false;
         };
     }

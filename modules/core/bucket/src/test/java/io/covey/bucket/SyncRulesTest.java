@@ -6,6 +6,7 @@ import io.covey.bucket.batch.Batch;
 import io.covey.bucket.batch.BatchOutcome;
 import io.covey.bucket.batch.SyncNeed;
 import io.covey.bucket.command.Command;
+import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.Will;
 import io.covey.protocol.QoS;
@@ -65,6 +66,10 @@ class SyncRulesTest {
         assertThat(need(new Command.Fetch("c", epoch, 1))).isEqualTo(SyncNeed.NONE);
         assertThat(((Result.Dispatched) last).entries()).isNotEmpty();
         assertThat(need(new Command.Acknowledge("c", epoch, new long[] {1}, NONE)))
+                .isEqualTo(SyncNeed.NONE);
+        assertThat(need(
+                        new EventCommand.RecordEvents(-1, "node"),
+                        new Command.Acknowledge("c", epoch, new long[] {3}, NONE)))
                 .isEqualTo(SyncNeed.NONE);
         assertThat(need(new Command.Acknowledge("c", epoch, new long[] {2}, NONE), append(QoS.AT_LEAST_ONCE)))
                 .isEqualTo(SyncNeed.DATA);

@@ -35,7 +35,7 @@ final class HeldResults {
             this.handlers = handlers;
             this.sentAtMicros = sentAtMicros;
             this.commands = batch.commands().size();
-            this.bytes = batch.commands().stream().mapToLong(Command::sizeBytes).sum();
+            this.bytes = batch.commands().stream().mapToLong(Command::sizeBytes).sum() + result.messageBytes();
             this.isBarrier = isBarrier;
         }
     }

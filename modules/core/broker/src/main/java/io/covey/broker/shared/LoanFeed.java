@@ -61,6 +61,10 @@ final class LoanFeed {
     private int reportedWindow;
     private int reportedFlags;
     private boolean recallInFlight;
+
+    /** A response may wait for a sync, and a second request would only hold the same messages again. */
+    private boolean fetchInFlight;
+
     private List<LentMessage> begunInFlight = List.of();
 
     private enum State {
@@ -197,7 +201,7 @@ final class LoanFeed {
     }
 
     private void fetchMissing() {
-        if (isBehind()) {
+        if (isBehind() && !fetchInFlight) {
             fetch = true;
             consumer.wake();
             report(true);
@@ -316,6 +320,7 @@ final class LoanFeed {
         recallInFlight = recallFrom != NO_RECALL;
         reportedWindow = consumer.window(this);
         reportedFlags = consumer.flags(this) | (fetch && stream.isBehind() ? LoanReport.FETCH : 0);
+        fetchInFlight |= (reportedFlags & LoanReport.FETCH) != 0;
         begunInFlight = begun;
         LoanReport report = new LoanReport(
                 id,
@@ -355,6 +360,7 @@ final class LoanFeed {
 
     /** Handles the response to a report. Only the last one can {@linkplain LoanReport#awaitsOutcome await an outcome}. */
     void settled(LoanReport report, Result.Settled.@Nullable Outcome outcome) {
+        fetchInFlight &= !report.has(LoanReport.FETCH);
         if (outcome != null && outcome.nextSequence() == Result.Settled.Outcome.DETACHED) {
             detach();
             return;

@@ -6,6 +6,7 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.protocol.Message;
 import java.util.List;
+import java.util.function.ToLongFunction;
 
 /**
  * The reply to a batch.
@@ -24,27 +25,35 @@ public record BatchResult(List<Result> results, RouteDelta routes, List<OutboxEn
 
     /** Returns the size of the dispatched messages without large payloads. Each session's copy is encoded separately. */
     public long smallMessageBytes() {
+        return sumOverMessages(message -> Message.isLarge(message.payload()) ? 0 : message.sizeBytes());
+    }
+
+    /** Returns the size of all dispatched and lent messages. */
+    public long messageBytes() {
+        return sumOverMessages(Message::sizeBytes);
+    }
+
+    private long sumOverMessages(ToLongFunction<Message> size) {
         long bytes = 0;
         for (int i = 0; i < results.size(); i++) {
             if (results.get(i) instanceof Result.Dispatched dispatched) {
-                bytes += smallMessageBytes(dispatched.entries());
+                bytes += sum(dispatched.entries(), size);
             } else if (results.get(i) instanceof Result.SessionOpened opened) {
-                bytes += smallMessageBytes(opened.entries());
+                bytes += sum(opened.entries(), size);
             }
         }
         for (int i = 0; i < loans.size(); i++) {
             for (Message message : loans.get(i).messages()) {
-                bytes += Message.isLarge(message.payload()) ? 0 : message.sizeBytes();
+                bytes += size.applyAsLong(message);
             }
         }
         return bytes;
     }
 
-    private static long smallMessageBytes(List<QueueEntry> entries) {
+    private static long sum(List<QueueEntry> entries, ToLongFunction<Message> size) {
         long bytes = 0;
         for (int i = 0; i < entries.size(); i++) {
-            Message message = entries.get(i).message();
-            bytes += Message.isLarge(message.payload()) ? 0 : message.sizeBytes();
+            bytes += size.applyAsLong(entries.get(i).message());
         }
         return bytes;
     }
