@@ -1,13 +1,11 @@
 package io.covey.cluster;
 
 import com.hazelcast.cluster.Address;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -33,6 +31,9 @@ public final class ReplicaSyncs {
     /** Bounds the requests to a member whose disk hangs. */
     private static final int IN_FLIGHT_MAX = 2 * REQUESTS_PER_RESPONSE_TIME;
 
+    /** A response can be lost with its connection. A disk that needs this long counts as stalled anyway. */
+    private static final long TIMEOUT_MICROS = 10_000_000;
+
     private final Function<Address, CompletableFuture<?>> requestSync;
     private final LongSupplier clockMicros;
     private final Executor loop;
@@ -55,10 +56,24 @@ public final class ReplicaSyncs {
         }
     }
 
+    private static final class Request {
+        private final List<Waiter> covered;
+        private final long sentAtMicros;
+
+        Request(List<Waiter> covered, long sentAtMicros) {
+            this.covered = covered;
+            this.sentAtMicros = sentAtMicros;
+        }
+
+        void end(boolean synced) {
+            covered.forEach(waiter -> waiter.responded(synced));
+        }
+    }
+
     /** The requests to one member. */
     private static final class Peer {
         private final Address address;
-        private final Set<List<Waiter>> inFlight = Collections.newSetFromMap(new IdentityHashMap<>());
+        private final ArrayDeque<Request> inFlight = new ArrayDeque<>();
         private List<Waiter> next = new ArrayList<>();
         private long sentAtMicros;
         private long responseMicros;
@@ -76,7 +91,7 @@ public final class ReplicaSyncs {
 
     /**
      * Returns a member's bit in a set of replicas. The owner names them, because the sender's partition table may be
-     * stale. A collision only adds a member to wait for.
+     * stale. If two members share a bit, a batch waits for both.
      */
     public static long bitOf(Address member) {
         return 1L << (member.getHost().hashCode() + member.getPort());
@@ -115,30 +130,45 @@ public final class ReplicaSyncs {
         if (!peer.inFlight.isEmpty() && now - peer.sentAtMicros < peer.responseMicros / REQUESTS_PER_RESPONSE_TIME) {
             return;
         }
-        List<Waiter> covered = peer.next;
+        Request request = new Request(peer.next, now);
         peer.next = new ArrayList<>();
-        peer.inFlight.add(covered);
+        peer.inFlight.add(request);
         peer.sentAtMicros = now;
         var unused = requestSync
                 .apply(peer.address)
                 .whenCompleteAsync(
-                        (value, failure) -> loop.execute(() -> completed(peer, covered, now, failure == null)),
+                        (value, failure) -> loop.execute(() -> completed(peer, request, failure == null)),
                         Runnable::run);
     }
 
-    private void completed(Peer peer, List<Waiter> covered, long sentAtMicros, boolean synced) {
-        if (peer.inFlight.remove(covered)) {
-            peer.responseMicros = clockMicros.getAsLong() - sentAtMicros;
+    private void completed(Peer peer, Request request, boolean synced) {
+        if (peer.inFlight.remove(request)) {
+            peer.responseMicros = clockMicros.getAsLong() - request.sentAtMicros;
             sendIfDue(peer);
-            covered.forEach(waiter -> waiter.responded(synced));
+            request.end(synced);
         }
+    }
+
+    /** Fails the requests that have timed out, so that their lanes retry. Returns whether any request is in flight. */
+    public boolean failOverdue() {
+        long now = clockMicros.getAsLong();
+        boolean pending = false;
+        for (Peer peer : peers.values()) {
+            for (Request request : List.copyOf(peer.inFlight)) {
+                if (now - request.sentAtMicros >= TIMEOUT_MICROS) {
+                    completed(peer, request, false);
+                }
+            }
+            pending |= !peer.inFlight.isEmpty();
+        }
+        return pending;
     }
 
     /** Fails all waiting batches, since they may be waiting for a member that has left. */
     public void abandon() {
         List<Waiter> waiters = new ArrayList<>();
         for (Peer peer : peers.values()) {
-            peer.inFlight.forEach(waiters::addAll);
+            peer.inFlight.forEach(request -> waiters.addAll(request.covered));
             peer.inFlight.clear();
             waiters.addAll(peer.next);
         }

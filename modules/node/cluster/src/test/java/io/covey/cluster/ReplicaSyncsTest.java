@@ -94,6 +94,22 @@ class ReplicaSyncsTest {
     }
 
     @Test
+    void aRequestWhoseResponseIsLostTimesOut() {
+        await("lost", replicas(1));
+        nowMicros = 9_000_000;
+        await("later", replicas(1));
+        assertThat(syncs.failOverdue()).isTrue();
+        assertThat(results).isEmpty();
+
+        nowMicros = 10_000_000;
+        assertThat(syncs.failOverdue()).isTrue();
+        respond(1, 1);
+
+        assertThat(results).containsExactly("lost false", "later true");
+        assertThat(syncs.failOverdue()).isFalse();
+    }
+
+    @Test
     void requestsToAHungMemberAreBoundedAndFailWhenAMemberLeaves() {
         for (int i = 0; i < 100; i++) {
             await("batch", replicas(1, 2));

@@ -304,6 +304,9 @@ public final class HazelcastBucketGateway implements BucketGateway {
                 watch();
             }
         }
+        if (syncs.failOverdue()) {
+            watch();
+        }
     }
 
     /**
