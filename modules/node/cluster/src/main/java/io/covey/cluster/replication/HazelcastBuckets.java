@@ -16,6 +16,7 @@ import io.covey.grid.PartitionEntries;
 import io.covey.local.BucketMemoryTracker;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -174,6 +175,20 @@ public final class HazelcastBuckets {
         } catch (RuntimeException stopped) {
             return CompletableFuture.failedFuture(stopped);
         }
+    }
+
+    /** Returns whether all replicas of a partition have synced what they have written so far. Blocks. */
+    public boolean syncReplicas(int partition) {
+        CompletableFuture<?>[] syncs = IntStream.rangeClosed(
+                        0, PartitionHost.of(member()).backupCount())
+                .mapToObj(replica -> locator.replica(partition, replica))
+                .filter(Objects::nonNull)
+                .map(place -> sync(place.address()))
+                .toArray(CompletableFuture<?>[]::new);
+        return syncs.length > 0
+                && CompletableFuture.allOf(syncs)
+                        .handle((synced, failure) -> failure == null)
+                        .join();
     }
 
     /** Returns the location of a partition's owner, or null if it has none. */

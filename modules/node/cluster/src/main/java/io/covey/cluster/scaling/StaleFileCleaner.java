@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Deletes the files of partitions that no longer have a replica on this member. The files are kept until all current
- * replicas have the partition on disk, since they may be the only copy that would survive a power failure.
+ * replicas have synced the partition, since they may be the only copy that would survive a power failure.
  * The bucket is deleted first, because its records would block log compaction while the chunks are being copied.
  *
  * <p>Runs on its own thread once the cluster is formed.
@@ -140,7 +140,7 @@ public final class StaleFileCleaner {
 
     private boolean confirms(int partition, EnsureReplicaProcessor check) {
         try {
-            return buckets.map().executeOnKey(buckets.key(partition), check);
+            return buckets.map().executeOnKey(buckets.key(partition), check) && buckets.syncReplicas(partition);
         } catch (HazelcastInstanceNotActiveException ended) {
             throw ended;
         } catch (RuntimeException transientFailure) {
