@@ -67,6 +67,10 @@ final class Scrubber {
     private long passBytes;
     private long unpacedBytes;
 
+    private interface Step {
+        void run() throws IOException;
+    }
+
     private interface FileCheck {
         void verify(DataInputStream in) throws IOException;
     }
@@ -108,10 +112,8 @@ final class Scrubber {
                 if (age >= intervalMillis || progress.nextPartition() > 0) {
                     pass();
                 }
-            } catch (IOException failure) {
-                if (closed.getCount() > 0) {
-                    LOG.warn("the scrub failed, will retry; cause={}", NioDisk.reason(failure));
-                }
+            } catch (IOException stopping) {
+                LOG.debug("the scrub was interrupted; cause={}", stopping.toString());
             }
         }
     }
@@ -123,14 +125,18 @@ final class Scrubber {
         passBytes = 0;
         if (progress.nextPartition() == 0) {
             for (SegmentLog.Segment segment : log.all()) {
-                scrubSegment(segment);
+                attempt(() -> scrubSegment(segment));
             }
             for (int partition = 0; partition < filesOf.length; partition++) {
-                scrubSnapshot(partition);
+                int each = partition;
+                attempt(() -> scrubSnapshot(each));
             }
         }
         for (int partition = progress.nextPartition(); partition < filesOf.length; partition++) {
-            if (scrubQueues(partition) > 0) {
+            int each = partition;
+            long before = passBytes;
+            attempt(() -> scrubQueues(each));
+            if (passBytes > before) {
                 save(new ScrubProgress(progress.completedMillis(), partition + 1));
             }
         }
@@ -140,6 +146,21 @@ final class Scrubber {
                 passBytes,
                 errors.sum() - errorsBefore,
                 TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began));
+    }
+
+    /** Counts an unreadable file as an error, so that it does not keep the others from being verified. */
+    private void attempt(Step step) throws IOException {
+        try {
+            step.run();
+        } catch (IOException failure) {
+            if (closed.getCount() == 0) {
+                throw failure;
+            }
+            errors.increment();
+            LOG.error(
+                    "the scrub cannot read a file; cause={}. Check the disk and the file's permissions",
+                    failure.toString());
+        }
     }
 
     private void scrubSegment(SegmentLog.Segment segment) throws IOException {
@@ -191,10 +212,8 @@ final class Scrubber {
         compactor.wake();
     }
 
-    /** Returns how many bytes were read. */
-    private long scrubQueues(int partition) throws IOException {
+    private void scrubQueues(int partition) throws IOException {
         QueueScrub scrub = new QueueScrub(chunks, partition);
-        long before = passBytes;
         while (scrub.state() == QueueScrub.State.READING) {
             pace(scrub.next(QUEUE_SLICE_BYTES));
         }
@@ -204,7 +223,6 @@ final class Scrubber {
             unrepairable.remove(partition);
         }
         errors.add(scrub.state() == QueueScrub.State.INTACT ? 0 : 1);
-        return passBytes - before;
     }
 
     private void save(ScrubProgress next) {

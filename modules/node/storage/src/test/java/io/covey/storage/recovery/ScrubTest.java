@@ -260,6 +260,20 @@ class ScrubTest {
     }
 
     @Test
+    void anUnreadableFileDoesNotEndThePass() throws IOException {
+        node.journal.chunks().markReplicated();
+        spill(LARGE_CHUNK);
+        Path snapshot = files("", "p00000.*snap").get(0);
+        Files.delete(snapshot);
+        Files.createDirectory(snapshot);
+        awaitIdle(() -> status().errors() > 0);
+
+        damage(files("queues/p1", ".*blob").get(0), "flip", 1_000);
+
+        awaitIdle(() -> status().damagedPartitions().contains(1));
+    }
+
+    @Test
     void aPassIsRateLimited() {
         restart(0);
         node.publish(0, "a", 40, 100_000, null);
