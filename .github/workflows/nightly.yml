@@ -49,7 +49,7 @@ jobs:
 
   soak:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 110
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5
@@ -63,6 +63,8 @@ jobs:
           seed=$(shuf -i 1000000-2000000000 -n 1)
           echo "Repeat at $GITHUB_SHA with: scripts/soak --seed $seed --minutes 60" | tee "$GITHUB_STEP_SUMMARY"
           scripts/soak --seed "$seed" --minutes 60
+      - name: Cut the power for ten minutes with a random seed
+        run: scripts/soak --minutes 10 --actions power-cut,power-cut-all
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
