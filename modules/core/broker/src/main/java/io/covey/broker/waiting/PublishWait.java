@@ -24,7 +24,7 @@ public enum PublishWait {
     SESSION_LOOKUP("the client's partition to report whether the client has reconnected", Remedies.PARTITIONS),
     DEFERRAL_PATH("the partition of its tenant's deferred queue to respond", Remedies.PARTITIONS),
     BROADCAST_WINDOW("the client's earlier broadcasts to reach their receivers", "Send fewer broadcasts, or add nodes"),
-    CONFIRMATION("the partitions of its receivers to replicate it", Remedies.PARTITIONS),
+    CONFIRMATION("the partitions of its receivers to replicate it and write it to disk", Remedies.PARTITIONS),
     RETRY("a retry, because the {quota} limit has rejected it", "Free space under that limit, or raise it");
 
     private final String description;

@@ -1317,7 +1317,7 @@ const messages = {
   'publishWait.session_lookup': '该客户端所在的分区报告客户端是否已重连',
   'publishWait.deferral_path': '其租户延后队列所在的分区响应',
   'publishWait.broadcast_window': '该客户端先前的广播到达接收方',
-  'publishWait.confirmation': '其接收方所在的分区完成复制',
+  'publishWait.confirmation': '其接收方所在的分区完成复制并写入磁盘',
   'publishWait.retry': '重试，因为 {quota} 限制拒绝了它',
   'waitRemedy.message_id': '运行 covey status，检查是否有不可用的分区或缓慢的磁盘',
   'waitRemedy.qos_2_number': '运行 covey status，检查是否有不可用的分区或缓慢的磁盘',

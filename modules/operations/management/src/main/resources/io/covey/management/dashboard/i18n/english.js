@@ -1318,7 +1318,7 @@ const messages = {
   'publishWait.session_lookup': 'the client\'s partition to report whether the client has reconnected',
   'publishWait.deferral_path': 'the partition of its tenant\'s deferred queue to respond',
   'publishWait.broadcast_window': 'the client\'s earlier broadcasts to reach their receivers',
-  'publishWait.confirmation': 'the partitions of its receivers to replicate it',
+  'publishWait.confirmation': 'the partitions of its receivers to replicate it and write it to disk',
   'publishWait.retry': 'a retry, because the {quota} limit has rejected it',
   'waitRemedy.message_id': 'Run covey status, and check for unavailable partitions and slow disks',
   'waitRemedy.qos_2_number': 'Run covey status, and check for unavailable partitions and slow disks',
