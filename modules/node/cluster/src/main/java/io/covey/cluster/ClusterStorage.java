@@ -18,7 +18,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -197,6 +199,22 @@ public final class ClusterStorage {
     /** Returns whether this member's disk may have lost confirmed batches in a power failure. */
     public boolean mayLackWrites() {
         return directory != null && directory.mayLackWrites();
+    }
+
+    /**
+     * Records on disk whether all members sync before they acknowledge. Otherwise this disk can lose acknowledged
+     * batches even with {@code fsync}, since their owner or sender does not request a sync. Blocks.
+     */
+    public void recordMembersSync(boolean all) {
+        if (directory != null && synced && all == directory.cachesWrites() && (!all || awaitSync())) {
+            directory.recordCachesWrites(!all);
+        }
+    }
+
+    private boolean awaitSync() {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        journal().whenSynced(done::complete);
+        return done.completeOnTimeout(false, 1, TimeUnit.SECONDS).join();
     }
 
     /** Records on disk that every partition has all its replicas again, so that this disk is complete. Blocks. */

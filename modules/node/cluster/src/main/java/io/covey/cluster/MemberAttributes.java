@@ -20,6 +20,9 @@ public final class MemberAttributes {
     /** Whether the member stores spilled messages. */
     public static final String SPILL = "covey.spill";
 
+    /** Whether the member runs with {@code storage.durability=fsync}. */
+    public static final String FSYNC = "covey.fsync";
+
     /** Covey 0.5 probes only the members that have this attribute. */
     public static final String EXCLUSION = "covey.exclusion";
 
@@ -32,6 +35,11 @@ public final class MemberAttributes {
     public static int partitionThreads(Member member) {
         String count = member.getAttribute(PARTITION_THREADS);
         return count == null ? 1 : Integer.parseInt(count);
+    }
+
+    /** Returns whether every member syncs before it acknowledges. */
+    public static boolean allSync(Collection<Member> members) {
+        return members.stream().allMatch(member -> Boolean.parseBoolean(member.getAttribute(FSYNC)));
     }
 
     /** Returns whether buckets may spill, which needs every member to store the chunks of its replicas. */

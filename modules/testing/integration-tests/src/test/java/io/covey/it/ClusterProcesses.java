@@ -100,6 +100,11 @@ public final class ClusterProcesses implements AutoCloseable {
         }
     }
 
+    /** Replaces the settings that differ between nodes, from their next start. */
+    public void configure(IntFunction<List<String>> byNode) {
+        nodeAssignments = byNode;
+    }
+
     /** Starts a node that does not run, and waits for nothing. */
     public void launch(int index) throws IOException {
         StringBuilder members = new StringBuilder();

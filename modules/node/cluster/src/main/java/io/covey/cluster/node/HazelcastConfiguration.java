@@ -230,6 +230,8 @@ public final class HazelcastConfiguration {
                         ReplicaAffinity.ATTRIBUTE,
                         ReplicaAffinity.attribute(
                                 host.spill().store(), host.storage().copies()))
+                .setAttribute(
+                        MemberAttributes.FSYNC, Boolean.toString(host.storage().isSynced()))
                 .setAttribute(FrameTunnel.ATTRIBUTE, Boolean.toString(settings.derivesEventBusTls()))
                 .setAttribute(ZonePolicy.ATTRIBUTE, settings.zone())
                 .setAttribute(MemberAttributes.INCARNATION, Long.toString(incarnation))

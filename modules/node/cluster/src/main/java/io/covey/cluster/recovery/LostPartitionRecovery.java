@@ -10,6 +10,7 @@ import io.covey.bucket.model.BucketVersion;
 import io.covey.cluster.ClusterMaps;
 import io.covey.cluster.ClusterSettings;
 import io.covey.cluster.ClusterStorage;
+import io.covey.cluster.MemberAttributes;
 import io.covey.cluster.PeriodicTask;
 import io.covey.cluster.RecoveryOverride;
 import io.covey.cluster.membership.AgreedSize;
@@ -278,6 +279,8 @@ public final class LostPartitionRecovery {
     }
 
     private void runOnce() throws InterruptedException {
+        storage.recordMembersSync(
+                MemberAttributes.allSync(hazelcast.getCluster().getMembers()));
         int merge = merges.get();
         if (merging || !counts() && !formation.mayStay()) {
             return;

@@ -389,6 +389,20 @@ public final class StorageDirectory {
         return identity.unsynced() == UnsyncedWrites.LOST;
     }
 
+    /** Returns whether confirmed writes may be only in the page cache while this node runs. */
+    public boolean cachesWrites() {
+        return whileRunning == UnsyncedWrites.CACHED;
+    }
+
+    /** Persists a change of {@link #cachesWrites}, and blocks until that is synced. */
+    public synchronized void recordCachesWrites(boolean caches) {
+        UnsyncedWrites writes = caches ? UnsyncedWrites.CACHED : UnsyncedWrites.NONE;
+        if (!closed && !mayLackWrites()) {
+            recordUnsynced(writes);
+        }
+        whileRunning = writes;
+    }
+
     /** Persists that the cluster has replaced any writes that this directory lost, and blocks until that is synced. */
     public synchronized void recordCaughtUp() {
         if (!closed) {

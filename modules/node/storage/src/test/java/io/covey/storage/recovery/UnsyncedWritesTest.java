@@ -49,6 +49,22 @@ class UnsyncedWritesTest {
     }
 
     @Test
+    void withFsyncADiskIsIncompleteWhileAnotherMemberDoesNotSync() {
+        StorageDirectory upgraded = start(Durability.FSYNC);
+        upgraded.recordCachesWrites(true);
+        upgraded.recordCachesWrites(false);
+        cutPower();
+        StorageDirectory mixed = start(Durability.FSYNC);
+        assertThat(mixed.mayLackWrites()).isFalse();
+
+        mixed.recordCachesWrites(true);
+        cutPower();
+        StorageDirectory restarted = start(Durability.FSYNC);
+        restarted.recordCachesWrites(false);
+        assertThat(restarted.mayLackWrites()).isTrue();
+    }
+
+    @Test
     void aKilledProcessLosesNothing() {
         start(Durability.OS);
         kill();

@@ -138,6 +138,20 @@ class PowerCutTest {
     }
 
     @Test
+    void withOsOnAnotherNodeADiskWithFsyncIsIncompleteToo() throws Exception {
+        ClusterProcesses cluster = nodes.start(3, RARE_SYNCS);
+        cluster.node(1).terminate();
+        cluster.configure(node -> node == 1 ? List.of("storage.durability=os") : List.of());
+        cluster.restart(1);
+        cluster.awaitCopied();
+
+        nodes.fail(List.of(0), List.of(1));
+        cluster.launch(0);
+
+        awaitWaitForSecondNode(cluster);
+    }
+
+    @Test
     void removingTheAwaitedNodeEndsTheWait() throws Exception {
         ClusterProcesses cluster = nodes.start(3, "storage.durability=os");
         cluster.awaitCopied();
