@@ -15,6 +15,8 @@ import io.covey.broker.delivery.PublishDeduplicator;
 import io.covey.broker.delivery.QueueLoads;
 import io.covey.broker.delivery.Receiver;
 import io.covey.broker.delivery.Reconciler;
+import io.covey.broker.delivery.SlowConsumerThrottle;
+import io.covey.broker.delivery.SlowConsumers;
 import io.covey.broker.delivery.SystemTopics;
 import io.covey.broker.event.EventInterest;
 import io.covey.broker.event.EventPublisher;
@@ -152,6 +154,7 @@ final class Shard implements ShardLifecycle {
     private final Channels channels;
     private final ConnectionRegistry<ShardConnection> registry;
     private final LocalDelivery local;
+    private final SlowConsumers slowConsumers;
     private final HintRouter hints;
     private final Reconciler reconciler;
     private final RetainedReads retainedReads;
@@ -241,7 +244,9 @@ final class Shard implements ShardLifecycle {
         BroadcastThrottle broadcasts = new BroadcastThrottle(loop, status, channels, events, lanes.count());
         FanOut fanOut = new FanOut(
                 routes, lanes, channels, local, shared, spread, hints, sinkAppends, dispatchedWills, broadcasts);
-        PublishPath path = new PublishPath(clock, routes, retainedWrites, broadcasts, fanOut);
+        SlowConsumerThrottle throttle = new SlowConsumerThrottle(loop, status, events);
+        this.slowConsumers = new SlowConsumers(self, loop, status, link, channels, throttle);
+        PublishPath path = new PublishPath(clock, routes, retainedWrites, broadcasts, throttle, fanOut);
         this.publishing = new InternalPublisher.Context(loop, status, tracing, drops, path);
         PublishFeatures features = new PublishFeatures(
                 tracked,
@@ -278,6 +283,7 @@ final class Shard implements ShardLifecycle {
                 consumers,
                 incoming,
                 channels,
+                throttle,
                 ownership,
                 sessionLookup,
                 scatterGather,
@@ -465,6 +471,11 @@ final class Shard implements ShardLifecycle {
         @Override
         public ClientMemory memory(ShardConnection client) {
             return new ClientMemory(memory, client);
+        }
+
+        @Override
+        public SlowConsumers slowConsumers() {
+            return slowConsumers;
         }
 
         @Override

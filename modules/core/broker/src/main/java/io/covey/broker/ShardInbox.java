@@ -1,6 +1,7 @@
 package io.covey.broker;
 
 import io.covey.broker.delivery.HintRouter;
+import io.covey.broker.delivery.SlowConsumerThrottle;
 import io.covey.broker.link.Channels;
 import io.covey.broker.link.ShardMessage;
 import io.covey.broker.operator.SessionLookup;
@@ -20,6 +21,7 @@ final class ShardInbox {
     private final GroupConsumers consumers;
     private final IncomingPublishes incoming;
     private final Channels channels;
+    private final SlowConsumerThrottle throttle;
     private final SessionOwnership<?> ownership;
     private final SessionLookup sessionLookup;
     private final ScatterGather scatterGather;
@@ -32,6 +34,7 @@ final class ShardInbox {
             GroupConsumers consumers,
             IncomingPublishes incoming,
             Channels channels,
+            SlowConsumerThrottle throttle,
             SessionOwnership<?> ownership,
             SessionLookup sessionLookup,
             ScatterGather scatterGather,
@@ -42,6 +45,7 @@ final class ShardInbox {
         this.consumers = consumers;
         this.incoming = incoming;
         this.channels = channels;
+        this.throttle = throttle;
         this.ownership = ownership;
         this.sessionLookup = sessionLookup;
         this.scatterGather = scatterGather;
@@ -64,6 +68,8 @@ final class ShardInbox {
             incoming.arrived(publishes);
         } else if (message instanceof ShardMessage.PublishesReceived received) {
             channels.received(received);
+        } else if (message instanceof ShardMessage.FullQueues full) {
+            throttle.announced(full);
         } else if (message instanceof ShardMessage.TakeoverRequest request) {
             ownership.requested(request);
         } else if (message instanceof ShardMessage.TakeoverResponse response) {

@@ -1,6 +1,7 @@
 package io.covey.broker;
 
 import io.covey.broker.spi.Authenticator;
+import io.covey.broker.spi.ClientName;
 import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.NoOpEvents;
 import io.covey.broker.spi.NodeSettings;
@@ -160,6 +161,14 @@ public final class TestCluster {
         public final Map<PublishOutcome, Integer> outcomes = new EnumMap<>(PublishOutcome.class);
         public int arrived;
         public int memoryDisconnects;
+        public final List<String> disconnectCauses = new ArrayList<>();
+
+        @Override
+        public void rejected(ClientName client, ConnectionEvent event, ReasonCode reason, String cause) {
+            if (event == ConnectionEvent.DISCONNECTED && !cause.isEmpty()) {
+                disconnectCauses.add(client.clientId() + ": " + cause);
+            }
+        }
 
         @Override
         public void disconnectedForMemory() {

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Effects that only remember what was wanted, in order. */
 public class RecordingEffects implements ConnectionEffects, PacketOutput, PublishHandler {
+    public boolean queueFull;
+    public boolean queueOverflowed;
     /** A PUBLISH as it was sent. */
     public record Sent(
             Message message,
@@ -194,6 +196,22 @@ public class RecordingEffects implements ConnectionEffects, PacketOutput, Publis
     @Override
     public boolean hold(Message message) {
         return held.size() < heldMax && held.add(message);
+    }
+
+    @Override
+    public boolean queueGrew(boolean atOwnLimit) {
+        queueFull |= atOwnLimit;
+        return atOwnLimit;
+    }
+
+    @Override
+    public void queueDrained() {
+        queueFull = false;
+    }
+
+    @Override
+    public void queueOverflowed() {
+        queueOverflowed = true;
     }
 
     @Override

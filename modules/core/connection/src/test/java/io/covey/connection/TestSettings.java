@@ -24,10 +24,10 @@ public final class TestSettings {
     public ClientIdPatterns retainAsPublished = ClientIdPatterns.NONE;
     public List<String> automaticFilters = List.of();
     public int connectTimeoutSeconds = 10;
-    public int transientQueueMessagesMax = 10_000;
-    public long transientQueueBytesMax = 8 << 20;
+    public int transientQueueMessagesMax = Integer.MAX_VALUE;
+    public long transientQueueBytesMax = Long.MAX_VALUE;
     public long unreadBytesMax = 16 << 20;
-    public QueueOverflow queueOverflow = QueueOverflow.DROP_NEWEST;
+    public QueueOverflow queueOverflow = QueueOverflow.REFUSE;
     public SessionSettings.RateLimit refusedBeyond = SessionSettings.RateLimit.UNLIMITED;
     public int pendingPublishesMax = 1024;
     public long pendingPublishBytesMax = 4 << 20;

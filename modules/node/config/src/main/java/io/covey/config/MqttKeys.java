@@ -322,18 +322,20 @@ public final class MqttKeys {
             .size(0, 0, 1L << 50);
 
     public static final Key<Integer> QUEUE_TRANSIENT_MESSAGES = KEYS.define("mqtt.queue.transient-messages")
-            .describe("maximum number of messages queued for a session that ends with its connection")
+            .describe("maximum number of messages queued for a session that ends with its connection; 0: whatever"
+                    + " memory is free, or 10000 if mqtt.queue.overflow is set to drop messages")
             .knownAs("mqtt.max_mqueue_len", "mqtt/queued-messages/max-queue-size", "max_queued_messages")
             .inVerneMq("max_online_messages")
             .reloadable()
-            .integer(10_000, 0, 100_000_000);
+            .integer(0, 0, 100_000_000);
 
     public static final Key<Long> QUEUE_TRANSIENT_BYTES = KEYS.define("mqtt.queue.transient-bytes")
-            .describe("maximum size of the messages queued for a session that ends with its connection; the"
-                    + " default is per MiB of mqtt.max-packet-size")
+            .describe("maximum size of the messages queued for a session that ends with its connection; 0:"
+                    + " whatever memory is free, or 8 MiB per MiB of mqtt.max-packet-size if mqtt.queue.overflow is set"
+                    + " to drop messages")
             .knownAs("", "", "max_queued_bytes")
             .reloadable()
-            .size(8L << 20, 0, 1L << 40);
+            .size(0, 0, 1L << 40);
 
     public static final Key<Long> QUEUE_UNREAD_BYTES = KEYS.define("mqtt.queue.unread-bytes")
             .describe("maximum size of the QoS 0 messages queued for one slow consumer, in addition to 64 KiB"
@@ -345,8 +347,9 @@ public final class MqttKeys {
             .size(16L << 20, 0, 1L << 40);
 
     public static final Key<String> QUEUE_OVERFLOW = KEYS.define("mqtt.queue.overflow")
-            .describe("action when a session's queue is full; refuse: reject the message, and the publisher"
-                    + " gets 0x97")
+            .describe(
+                    "action when a session's queue is full; refuse: reject the message, and the publisher"
+                            + " gets 0x97; a transient session is disconnected instead, unless this key is set to drop messages")
             .knownAs("", "mqtt/queued-messages/strategy", "")
             .inVerneMq("queue_type")
             .reloadable()

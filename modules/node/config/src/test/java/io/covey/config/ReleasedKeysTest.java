@@ -18,7 +18,11 @@ class ReleasedKeysTest {
             "cluster.encryption",
             "permissive",
             "storage.durability",
-            "fsync");
+            "fsync",
+            "mqtt.queue.transient-messages",
+            "0",
+            "mqtt.queue.transient-bytes",
+            "0");
 
     @ParameterizedTest
     @CsvFileSource(resources = "/released-keys.tsv", delimiter = '\t', quoteCharacter = '\'')

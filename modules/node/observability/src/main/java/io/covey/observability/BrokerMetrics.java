@@ -200,6 +200,8 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         }
         meters.register(Metric.MEMORY_LIMIT_BYTES, ofNode::bytesMax);
         meters.counter(Metric.MEMORY_DISCONNECTS);
+        meters.counter(Metric.SLOW_CONSUMER_WAITS);
+        meters.counter(Metric.SLOW_CONSUMER_DISCONNECTS);
         meters.register(Metric.CONSUMERS_SILENT, ofNode::silentConsumers);
     }
 

@@ -20,6 +20,9 @@ public enum ClientMessage {
     MEMORY_FULL(
             "the node's memory is full, and this client held the most",
             "Make the client read and acknowledge its messages; see `covey status`"),
+    TRANSIENT_QUEUE_FULL(
+            "the client consumed too slowly, and the queue of its transient session is full",
+            "Make it consume faster, or use a persistent session. Raise mqtt.queue.transient-messages, mqtt.queue.transient-bytes or its tenant's queued-bytes, if set"),
     KICKED("an operator disconnected the client", ""),
     CREDENTIALS_EXPIRED("the client's credentials expired", "Reconnect with a new token"),
     CLOSED("the connection closed with reason code {code}", ""),

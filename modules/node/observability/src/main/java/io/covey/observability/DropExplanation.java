@@ -78,12 +78,7 @@ record DropExplanation(String reason, String limit, long value, String remedy) {
             case NODE_FULL -> new DropExplanation(reason, MEMORY, limits.applyAsLong(MEMORY), RAISE);
             case TOO_LARGE ->
                 new DropExplanation(reason, "MaximumPacketSize", value, "Raise it in the client's CONNECT");
-            case GROUP_FULL ->
-                new DropExplanation(
-                        reason,
-                        TRANSIENT_MESSAGES,
-                        limits.applyAsLong(TRANSIENT_MESSAGES),
-                        "Raise the limit and mqtt.queue.transient-bytes, or add members");
+            case GROUP_FULL -> withoutLimit(reason, "Add members, or make them consume faster");
             case OUTBOX_FULL ->
                 new DropExplanation(reason, "OutboxEntries", value, "The limit is fixed; check for overloaded nodes");
             case DELAYED_REJECTED ->

@@ -891,6 +891,16 @@ public enum Metric {
             "covey_broadcasts_throttled_total",
             "times that a publish waited for its publisher's earlier broadcasts",
             "Normal during a burst to many receivers. Only that publisher is slowed down."),
+    SLOW_CONSUMER_WAITS(
+            Kind.COUNTER,
+            "covey_slow_consumer_waits_total",
+            "times that a publish waited for the full queue of a transient session",
+            "A subscriber on any node is too slow. It pauses its publishers for at most 2 s."),
+    SLOW_CONSUMER_DISCONNECTS(
+            Kind.COUNTER,
+            "covey_slow_consumer_disconnects_total",
+            "clients disconnected because the queue of their transient session was full",
+            "The log names them. Make them consume faster, or give them persistent sessions."),
     EVENT_LOOP_OVERLOAD_SECONDS(
             Kind.COUNTER,
             "covey_event_loop_overload_seconds_total",

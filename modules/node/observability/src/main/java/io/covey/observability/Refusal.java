@@ -19,6 +19,7 @@ record Refusal(String why, String remedy) {
     private static final List<ClientMessage> REPORTED = List.of(
             ClientMessage.USER_DELETED,
             ClientMessage.MEMORY_FULL,
+            ClientMessage.TRANSIENT_QUEUE_FULL,
             ClientMessage.WILL_DENIED,
             ClientMessage.AUTHENTICATION_TIMEOUT,
             ClientMessage.SESSION_OF_OTHER_USER,
@@ -35,6 +36,7 @@ record Refusal(String why, String remedy) {
                         ? ClientMessage.KEEP_ALIVE_TIMEOUT.refusal()
                         : (reason == ReasonCode.NOT_AUTHORIZED && !detail.isEmpty())
                                         || detail.equals(ClientMessage.MEMORY_FULL.cause())
+                                        || detail.equals(ClientMessage.TRANSIENT_QUEUE_FULL.cause())
                                 ? reported(detail)
                                 : null;
             case SUBSCRIPTION_REFUSED -> subscription(reason, detail).refusal(ClientLog.quoted(detail));

@@ -407,6 +407,16 @@ final class ShardMetrics implements BrokerEvents {
     }
 
     @Override
+    public void slowConsumerThrottled() {
+        node.meters().counter(Metric.SLOW_CONSUMER_WAITS).increment();
+    }
+
+    @Override
+    public void disconnectedForFullQueue() {
+        node.meters().counter(Metric.SLOW_CONSUMER_DISCONNECTS).increment();
+    }
+
+    @Override
     public TenantTraffic trafficOf(String tenant) {
         return node.tenantCounters.of(tenant);
     }

@@ -7,6 +7,7 @@ import io.covey.config.Configuration;
 import io.covey.config.Key;
 import io.covey.config.ListenerKeys;
 import io.covey.config.ManagementKeys;
+import io.covey.config.MqttKeys;
 import io.covey.config.OidcKeys;
 import io.covey.config.SinkKeys;
 import io.covey.config.SourceKeys;
@@ -33,6 +34,9 @@ public final class UpgradeNotes {
                     configuration -> configuration.isSet(StorageKeys.SYNC_INTERVAL)
                             && !configuration.isSet(StorageKeys.DURABILITY),
                     "storage.durability now defaults to fsync, which syncs every message regardless of storage.sync-interval; on an SD card or another slow disk, set storage.durability=os"),
+            new Note(
+                    UpgradeNotes::disconnectsAtTransientLimit,
+                    "a subscriber whose transient session reaches mqtt.queue.transient-messages or mqtt.queue.transient-bytes is now disconnected, and 0 means no limit; to drop its messages instead, set mqtt.queue.overflow=drop-newest"),
             new Note(
                     configuration -> identifiesClients(configuration) && !configuration.isSet(AuthKeys.BIND_SESSIONS),
                     "auth.bind-sessions now defaults to true, so a session belongs to the first user who opens it; if user"
@@ -106,6 +110,13 @@ public final class UpgradeNotes {
                 .filter(note -> note.applies.test(configuration))
                 .map(note -> PREFIX + note.text)
                 .toList();
+    }
+
+    private static boolean disconnectsAtTransientLimit(Configuration configuration) {
+        return (configuration.isSet(MqttKeys.QUEUE_TRANSIENT_MESSAGES)
+                        || configuration.isSet(MqttKeys.QUEUE_TRANSIENT_BYTES))
+                && (!configuration.isSet(MqttKeys.QUEUE_OVERFLOW)
+                        || configuration.get(MqttKeys.QUEUE_OVERFLOW).equals("refuse"));
     }
 
     private static boolean identifiesClients(Configuration configuration) {

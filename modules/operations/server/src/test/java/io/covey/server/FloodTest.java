@@ -7,6 +7,8 @@ import io.covey.broker.spi.BucketGateway;
 import io.covey.broker.spi.NodeSettings;
 import io.covey.bucket.batch.Batch;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.QueueOverflow;
+import io.covey.connection.settings.SessionSettings;
 import io.covey.connection.spi.AuthenticationStep;
 import io.covey.control.NodeLifecycle;
 import io.covey.local.BucketMemoryTracker;
@@ -41,6 +43,8 @@ class FloodTest {
     private static final int PARTITIONS = 7;
     private static final long WAITING_BYTES_MAX = 4L << 20;
     private static final int PAYLOAD_BYTES = 4 << 10;
+    private static final SessionSettings.QueueSettings QUEUE =
+            new SessionSettings.QueueSettings(Integer.MAX_VALUE, 8L << 20, 16L << 20, QueueOverflow.REFUSE);
 
     private final BrokerMetrics metrics = new BrokerMetrics();
     private final BucketMemoryTracker load = new BucketMemoryTracker(PARTITIONS, 1L << 40, metrics::countDropped);
@@ -108,7 +112,7 @@ class FloodTest {
         };
         stall = new Stall(buckets.gateway(loops.loops().get(0)));
         Node node = new Node(
-                NodeSettings.SINGLE.withWaitingBytesMax(WAITING_BYTES_MAX),
+                NodeSettings.SINGLE.withWaitingBytesMax(WAITING_BYTES_MAX).with(SessionSettings.DEFAULT.with(QUEUE)),
                 1,
                 loops.loops(),
                 shard -> stall,
@@ -252,8 +256,8 @@ class FloodTest {
 
     @Test
     @DisplayName(
-            "[bounded resources] a subscriber that does not read costs a bounded queue, and its publishers and others nothing")
-    void aStalledSubscriberSlowsNobody() throws Exception {
+            "[bounded resources] a subscriber that does not read is disconnected at its limit, and others lose nothing")
+    void aStalledSubscriberIsDisconnected() throws Exception {
         int chunk = 500;
         int messages = 10 * chunk;
         start();
@@ -270,8 +274,8 @@ class FloodTest {
             await(() -> publisher.acknowledged() == expected && healthy.received() == expected);
         }
 
-        double queued = NodeSettings.SINGLE.session().queue().bytesMax() / (double) PAYLOAD_BYTES;
-        double dropped = metric("mqtt_messages_dropped_total{reason=\"queue_full\"}");
-        assertThat(dropped).isGreaterThanOrEqualTo(messages - queued - 2_000).isPositive();
+        assertThat(metric("covey_slow_consumer_waits_total")).isPositive();
+        assertThat(metric("covey_slow_consumer_disconnects_total")).isOne();
+        assertThat(metric("mqtt_messages_dropped_total{reason=\"queue_full\"}")).isPositive();
     }
 }

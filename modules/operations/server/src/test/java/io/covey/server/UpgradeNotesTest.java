@@ -25,6 +25,7 @@ class UpgradeNotesTest {
             textBlock =
                     """
 storage.sync-interval=10s | storage.durability=os | storage.durability now
+mqtt.queue.transient-messages=100 | mqtt.queue.overflow=drop-newest | is now disconnected
 auth.password-file=p | auth.bind-sessions=true | auth.bind-sessions now
 auth.password-file=p | access.rules=allow all | clients without rules
 auth.password-file=p | access.open-events=true | access.open-events now

@@ -232,6 +232,9 @@ public final class ClusterSimulation {
             disturbances.addPowerCuts();
         }
         population.start();
+        if (tampering.hasSlowConsumersIn(scenario)) {
+            population.stallTransientSubscribers();
+        }
         if (addOn == SimulationAddOn.NONE && BadNeighbours.arePartOf(seed, tampering, scenario)) {
             neighbours = new BadNeighbours(new SimulatedClient.Environment(events, history, hosts));
         }

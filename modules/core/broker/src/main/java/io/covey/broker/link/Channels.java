@@ -202,6 +202,11 @@ public final class Channels {
         return more;
     }
 
+    /** Returns the other shards that have sent publishes to this one. */
+    public List<ShardAddress> senders() {
+        return List.copyOf(incoming.keySet());
+    }
+
     /** Handles another shard's acknowledgement. */
     public void received(ShardMessage.PublishesReceived received) {
         Channel channel = outgoing.get(received.from());

@@ -53,7 +53,8 @@ public final class NodeMessageCodec {
         ROUTE_PAGE_REQUEST,
         ROUTE_PAGE_RESPONSE,
         TENANT_LOADS,
-        ROUTE_CONFIRM;
+        ROUTE_CONFIRM,
+        FULL_QUEUES;
 
         private static final Kind[] VALUES = values();
 
@@ -93,6 +94,9 @@ public final class NodeMessageCodec {
         } else if (message instanceof ShardMessage.PublishesReceived received) {
             received.from().write(kind(Kind.PUBLISHES_RECEIVED, out));
             out.varLong(received.sequence());
+        } else if (message instanceof ShardMessage.FullQueues full) {
+            full.from().write(kind(Kind.FULL_QUEUES, out));
+            ListCodec.write(full.filters(), ByteWriter::string, out);
         } else if (message instanceof ShardMessage.TakeoverRequest kick) {
             kick.replyTo().write(kind(Kind.KICK, out));
             out.string(kick.clientId()).varLong(kick.epoch());
@@ -255,6 +259,8 @@ public final class NodeMessageCodec {
                 new ShardMessage.Publishes(
                         ShardAddress.read(in), in.varLong(), ListCodec.read(in, NodeMessageCodec::readItem));
             case PUBLISHES_RECEIVED -> new ShardMessage.PublishesReceived(ShardAddress.read(in), in.varLong());
+            case FULL_QUEUES ->
+                new ShardMessage.FullQueues(ShardAddress.read(in), ListCodec.read(in, ByteReader::string));
             case KICK -> new ShardMessage.TakeoverRequest(ShardAddress.read(in), in.string(), in.varLong());
             case KICKED -> new ShardMessage.TakeoverResponse(in.string(), in.varLong(), in.varLong());
             case CONNECTION_QUERY ->

@@ -50,6 +50,12 @@ public sealed interface ShardMessage extends NodeMessage {
     /** Acknowledges all {@link Publishes} up to this sequence number. */
     record PublishesReceived(ShardAddress from, long sequence) implements ShardMessage {}
 
+    /**
+     * The Topic Filters of the sender's transient sessions whose queues are full. It replaces the sender's previous
+     * list, and is resent until it is empty.
+     */
+    record FullQueues(ShardAddress from, List<String> filters) implements ShardMessage {}
+
     /** A takeover request: close this client id's connection if its epoch is at most this one. */
     record TakeoverRequest(ShardAddress replyTo, String clientId, long epoch) implements ShardMessage {}
 

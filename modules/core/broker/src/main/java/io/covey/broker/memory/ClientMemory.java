@@ -25,6 +25,9 @@ public final class ClientMemory {
     /** After this time without progress, a client is disconnected before much larger ones that consume. */
     private static final int HESITANT_MILLIS = 500;
 
+    /** A client that holds less than this fraction of the node's limit pauses no publisher when memory is short. */
+    private static final int LARGE_QUEUE_DIVISOR = 256;
+
     private static final int HESITANT_WEIGHT = 1_024;
     private static final int STALLED_MILLIS = 4_000;
     private static final int SILENT_MILLIS = 120_000;
@@ -130,6 +133,22 @@ public final class ClientMemory {
             hold(message);
         }
         return admitted;
+    }
+
+    /** Returns whether the client's buffers are large, and the node has little memory left for buffers. */
+    public boolean fillsFreeMemory() {
+        NodeAccount account = shard.account();
+        return bufferBytes >= account.limit() / LARGE_QUEUE_DIVISOR && account.areBuffersNearlyFull();
+    }
+
+    /** Returns whether the client's buffers take as much of its tenant's quota as one client may. */
+    public boolean fillsTenantShare() {
+        return bufferBytes >= shard.tenantShareBytes(client.clientId());
+    }
+
+    /** Returns whether the client has acknowledged nothing for some seconds. Meaningful only while messages wait for it. */
+    public boolean isStalled() {
+        return shard.nowMillis() - progressMillis >= STALLED_MILLIS;
     }
 
     /** Charges a message that waits for the client, until {@link #release}. */

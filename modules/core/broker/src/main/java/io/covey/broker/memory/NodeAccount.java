@@ -143,6 +143,11 @@ public final class NodeAccount {
         return Math.max(workingBytes(), bytesMax - bytes() + bytes(MemoryKind.BUFFERS));
     }
 
+    /** Returns whether buffers take three quarters of what they may. The rest is for the messages in transit. */
+    boolean areBuffersNearlyFull() {
+        return bytes(MemoryKind.BUFFERS) >= bufferBytesMax() / 4 * 3;
+    }
+
     StoredMemory stored() {
         return stored;
     }

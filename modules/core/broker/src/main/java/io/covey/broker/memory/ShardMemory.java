@@ -119,6 +119,11 @@ public final class ShardMemory {
         }
     }
 
+    long tenantShareBytes(String clientId) {
+        LocalTenant tenant = tenants.of(clientId);
+        return tenant == null ? Long.MAX_VALUE : tenant.transientQueueBytesMax();
+    }
+
     private void chargeTenant(Message message, int sign) {
         LocalTenant tenant = tenants.of(message.topic());
         if (tenant != null) {

@@ -73,7 +73,7 @@ public final class BroadcastThrottle {
     }
 
     /** Returns false for the messages that come singly from many publishers, which would only shrink each share. */
-    private static boolean isCounted(Publication publication) {
+    static boolean isCounted(Publication publication) {
         return publication.source != MessageSource.WILL
                 && publication.source != MessageSource.EVENT
                 && publication.source != MessageSource.CERTIFICATE;

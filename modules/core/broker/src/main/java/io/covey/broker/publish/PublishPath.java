@@ -1,5 +1,6 @@
 package io.covey.broker.publish;
 
+import io.covey.broker.delivery.SlowConsumerThrottle;
 import io.covey.broker.retained.RetainedWrites;
 import io.covey.broker.runtime.BackPressureSource;
 import io.covey.broker.runtime.ShardClock;
@@ -31,13 +32,20 @@ public final class PublishPath {
     private final RouteCache routes;
     private final RetainedWrites retained;
     private final BroadcastThrottle broadcasts;
+    private final SlowConsumerThrottle slowConsumers;
 
     public PublishPath(
-            ShardClock clock, RouteCache routes, RetainedWrites retained, BroadcastThrottle broadcasts, FanOut fanOut) {
+            ShardClock clock,
+            RouteCache routes,
+            RetainedWrites retained,
+            BroadcastThrottle broadcasts,
+            SlowConsumerThrottle slowConsumers,
+            FanOut fanOut) {
         this.clock = clock;
         this.routes = routes;
         this.retained = retained;
         this.broadcasts = broadcasts;
+        this.slowConsumers = slowConsumers;
         this.fanOut = fanOut;
     }
 
@@ -95,11 +103,26 @@ public final class PublishPath {
             publication.owner.pause(full);
             return PublishWait.CHANNEL_FULL;
         }
+        if (slowConsumers.blocks(publication.message.topic()) && waitsForSlowConsumers(publication)) {
+            // Reading continues, because the publisher may be that consumer, and must be able to acknowledge.
+            slowConsumers.await(publication.suspend());
+            return PublishWait.SLOW_CONSUMER;
+        }
         PublishWait wait = publication.owner.beforeDispatch(publication);
         for (int i = 0; i < publication.hooks.length && wait == null; i++) {
             wait = publication.hooks[i].beforeDispatch();
         }
         return wait == null && broadcasts.suspends(publication, to) ? PublishWait.BROADCAST_WINDOW : wait;
+    }
+
+    /**
+     * Returns whether pausing this publisher helps a full transient queue. A will would delay its client's next
+     * connection, and a publisher for all tenants must not be slowed down for one [tenant isolation].
+     */
+    private static boolean waitsForSlowConsumers(Publication publication) {
+        return publication.message.qos() != QoS.AT_MOST_ONCE
+                && BroadcastThrottle.isCounted(publication)
+                && !publication.isDeferrable();
     }
 
     /** Runs the stage dispatch, and the stage confirm if no bucket has to respond. */

@@ -183,6 +183,26 @@ public final class ClientEffects implements ConnectionEffects, ClientName {
     }
 
     @Override
+    public boolean queueGrew(boolean atOwnLimit) {
+        boolean atLimit = atOwnLimit || client.memory().fillsTenantShare();
+        boolean full = atLimit || client.memory().fillsFreeMemory();
+        if (full) {
+            receiver.budget().queueFull(atLimit, client.memory().isStalled());
+        }
+        return full;
+    }
+
+    @Override
+    public void queueDrained() {
+        receiver.budget().queueDrained();
+    }
+
+    @Override
+    public void queueOverflowed() {
+        receiver.budget().disconnect();
+    }
+
+    @Override
     public void aliased(int addedBytes) {
         client.memory().addTopics(addedBytes);
     }

@@ -2,6 +2,7 @@ package io.covey.broker.session;
 
 import io.covey.broker.delivery.DeliveryProgress;
 import io.covey.broker.delivery.QueueConsumer;
+import io.covey.broker.delivery.SlowConsumers;
 import io.covey.broker.event.EventSource;
 import io.covey.broker.memory.ClientMemory;
 import io.covey.broker.publish.PublishPipeline;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * The receiving side of a connection. Owns its subscriptions and group memberships, and passes their messages to the
  * protocol state machine while the connection is open. Confined to the shard's event loop.
  */
-public final class ClientReceiver implements SubscribingClient, GroupMember {
+public final class ClientReceiver implements SubscribingClient, GroupMember, SlowConsumers.Client {
     final ConnectionSubscriptions subscriptions;
     final SharedMemberships memberships;
     final SessionQueue queue;
@@ -35,6 +36,10 @@ public final class ClientReceiver implements SubscribingClient, GroupMember {
     private final ShardConnection session;
     private final ShardClock clock;
     private final WireOutput output;
+    private final SlowConsumers slowConsumers;
+
+    /** Null until the queue of a transient session is full. */
+    private SlowConsumers.@Nullable Budget budget;
 
     /** When this connection resumed an existing session. */
     private long resumedMillis = Long.MIN_VALUE;
@@ -50,6 +55,7 @@ public final class ClientReceiver implements SubscribingClient, GroupMember {
         this.clock = clock;
         this.output = output;
         this.progress = progress;
+        this.slowConsumers = parts.slowConsumers();
         this.memberships = parts.memberships(this);
         this.subscriptions = parts.subscriptions(this, pipeline, memberships);
         this.queue = new SessionQueue(session, clock, subscriptions, memberships, progress);
@@ -143,6 +149,26 @@ public final class ClientReceiver implements SubscribingClient, GroupMember {
         if (session.isOpen()) {
             subscriptions.sentFromRead(delivery.message());
             session.protocol().deliver(delivery, clock.nowMillis());
+        }
+    }
+
+    /** Returns the time for which this client may pause its publishers. */
+    SlowConsumers.Budget budget() {
+        if (budget == null) {
+            budget = slowConsumers.budgetOf(this);
+        }
+        return budget;
+    }
+
+    @Override
+    public List<Subscription> subscriptions() {
+        return subscriptions.list();
+    }
+
+    @Override
+    public void closeForFullQueue() {
+        if (session.isOpen()) {
+            session.closeForFullQueue();
         }
     }
 

@@ -1,6 +1,7 @@
 package io.covey.broker.session;
 
 import io.covey.broker.delivery.DeliveryProgress;
+import io.covey.broker.delivery.SlowConsumers;
 import io.covey.broker.memory.ClientMemory;
 import io.covey.broker.publish.PublishPipeline;
 import io.covey.broker.shared.GroupMember;
@@ -15,6 +16,8 @@ public interface ConnectionParts {
     NetworkInput input(ShardConnection client, WireOutput output, ClientReceiver receiver);
 
     DeliveryProgress progress();
+
+    SlowConsumers slowConsumers();
 
     ClientMemory memory(ShardConnection client);
 

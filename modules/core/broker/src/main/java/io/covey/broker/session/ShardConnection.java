@@ -71,8 +71,11 @@ public final class ShardConnection
     private String clientId = "";
     private boolean persistent;
     private boolean hasWill;
-    private boolean closedForMemory;
     private boolean closedForDeletion;
+
+    /** The metric label of the messages that the session loses because a limit has closed its connection, or null. */
+    private @Nullable DropReason lossLabel;
+
     private int receiveMaximum;
     private int partition;
     private long epoch = -1;
@@ -273,9 +276,17 @@ public final class ShardConnection
 
     @Override
     public void closeForMemory() {
-        closedForMemory = true;
+        lossLabel = DropReason.SESSION_CLOSED;
         events.disconnectedForMemory();
         opening.explainRefusal("the node's memory is full, and this client held the most");
+        shutDown(ReasonCode.QUOTA_EXCEEDED);
+    }
+
+    /** Disconnects a transient session whose queue is full, so that its client notices the loss [no silent gap]. */
+    void closeForFullQueue() {
+        lossLabel = DropReason.QUEUE_FULL;
+        events.disconnectedForFullQueue();
+        opening.explainRefusal("the client consumed too slowly, and the queue of its transient session is full");
         shutDown(ReasonCode.QUOTA_EXCEEDED);
     }
 
@@ -285,13 +296,13 @@ public final class ShardConnection
         shutDown(ReasonCode.ADMINISTRATIVE_ACTION);
     }
 
-    /** Logs dropped messages, and counts those that {@link #closeForMemory} or {@link #closeForDeletion} has cost. */
+    /** Logs dropped messages, and counts those that a limit or {@link #closeForDeletion} has cost. */
     void reportLoss(DropReport drop) {
         boolean closed = drop.cause() == DropReport.Cause.SESSION_CLOSED;
         if (closed && closedForDeletion) {
             drops.report(new DropReport(drop.receiver(), DropReport.Cause.DELETED, 0, drop.topic(), drop.count()));
         } else {
-            drops.report(drop, closed && closedForMemory ? DropReason.SESSION_CLOSED : null);
+            drops.report(drop, closed ? lossLabel : null);
         }
     }
 

@@ -119,6 +119,12 @@ public interface BrokerEvents {
     /** Reports a consumer that is disconnected to free memory. */
     default void disconnectedForMemory() {}
 
+    /** Reports a publish that waits for the full queue of a transient session. */
+    default void slowConsumerThrottled() {}
+
+    /** Reports a client that is disconnected because the queue of its transient session is full. */
+    default void disconnectedForFullQueue() {}
+
     /** Returns the counters of a tenant, which outlive the shard. */
     default TenantTraffic trafficOf(String tenant) {
         return (received, payloadBytes) -> {};

@@ -18,6 +18,9 @@ public enum PublishWait {
     SPARKPLUG_BIRTH("its Sparkplug birth certificate to be read", Remedies.PARTITIONS),
     RETAINED_STORE("its topic's partition to store the retained message", Remedies.PARTITIONS),
     CHANNEL_FULL("a node with subscribers to take earlier messages", "Check the CPU and the network of the nodes"),
+    SLOW_CONSUMER(
+            "a subscriber with a transient session to drain its full queue",
+            "Make that subscriber consume faster, or give it a persistent session"),
     QOS_ORDER(
             "an earlier message of another QoS on its topic to reach the receivers",
             "Check the CPU and the network of the nodes, or use one QoS on the topic"),

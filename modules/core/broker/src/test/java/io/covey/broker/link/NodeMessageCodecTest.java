@@ -63,6 +63,7 @@ class NodeMessageCodecTest {
                     List.of(new ControlMessage.RouteDigest.ShardDigest(SHARD, 13, 14)),
                     List.of(15L)),
             new ShardMessage.PublishesReceived(SHARD, 16),
+            new ShardMessage.FullQueues(SHARD, List.of("a/#", "b")),
             new ShardMessage.TakeoverRequest(SHARD, "client", 17),
             new ShardMessage.TakeoverResponse("client", 18, 0),
             new ShardMessage.TakeoverResponse("client", 18, 1_700_000_000_000L),

@@ -168,13 +168,15 @@ class NodeAccountTest {
         for (int i = 0; i < 50; i++) {
             stalled(0, "c" + i, 0, i + "/#");
             publish("" + i, 3, 50_000, QOS, false);
+            cluster.time.pass(2_100); // the client pauses its publisher if memory is short
         }
-        cluster.time.pass(1_000);
         TestClient busy = stalled(0, "busy", 0, "busy/#");
-        for (int i = 0; i < 20; i++) {
+        TestClient publisher = node.client().connect("publisher", true, 0);
+        for (int i = 0; i < 40; i++) { // it is paused for half of these rounds
             busy.acknowledgeAll();
             busy.acknowledges = false;
-            publish("busy", 3, 50_000, QOS, false);
+            IntStream.range(0, 2).forEach(each -> publisher.publish("busy/1", "x".repeat(50_000), QOS));
+            cluster.time.pass(100);
         }
         cluster.time.pass(1_000);
 

@@ -33,6 +33,9 @@ public final class FormatVersion {
     /** An owner can tell a sender that a batch needs no sync. */
     public static final int OPTIONAL_SYNCS = 15;
 
+    /** A shard can ask the shards of other nodes to pause the publishers of its slow consumers. */
+    public static final int FULL_QUEUES = 15;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 15;
 

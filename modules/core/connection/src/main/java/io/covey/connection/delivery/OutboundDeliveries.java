@@ -253,7 +253,7 @@ public final class OutboundDeliveries {
         } else if (persistent) {
             throw new IllegalArgumentException(
                     "QoS 1 and 2 messages for a persistent session must come from its queue");
-        } else if (waiting() == 0 && hasWindowSpace()) {
+        } else if (canSendNow()) {
             sendNumbered(delivery, nowMillis);
         } else {
             waitingMessages().offer(delivery);
@@ -286,7 +286,7 @@ public final class OutboundDeliveries {
 
     /** Returns whether a message could be sent immediately. */
     public boolean canSendNow() {
-        return waiting() == 0 && hasWindowSpace();
+        return (waiting == null || (waiting.size() == 0 && !waiting.hasOverflowed())) && hasWindowSpace();
     }
 
     /**

@@ -27,6 +27,11 @@ final class WaitingMessages {
     private long transientBytes;
     private long transientsAdded;
 
+    // The size of a transient queue when it became full, or 0 while it is not full.
+    private int fullMessages;
+    private long fullBytes;
+
+    private boolean overflowed;
     private boolean grown;
     private boolean ended;
 
@@ -62,17 +67,46 @@ final class WaitingMessages {
         entries.addFirst(entry);
     }
 
-    /** Appends a QoS 1 or 2 message of a transient session. If the queue is full, the overflow policy drops one. */
+    /** Returns whether a message was lost, so that no later one may be sent before the disconnect [no silent gap]. */
+    boolean hasOverflowed() {
+        return overflowed;
+    }
+
+    /** Appends a QoS 1 or 2 message of a transient session, and applies the overflow policy if the queue is full. */
     void offer(Delivery delivery) {
-        if (!dropOldestToFit(delivery.message())) {
+        if (settings.queue().overflow() == QueueOverflow.REFUSE) {
+            offerWithoutGap(delivery);
+        } else if (!dropOldestToFit(delivery.message())) {
             reportFull(delivery.message());
-        } else if (!effects.hold(delivery.message())) { // the limits of queues do not bound their sum
+        } else if (!tryAppend(delivery)) {
             reportDropped(DropReport.Cause.TRANSIENT_QUEUE_MEMORY, 0, delivery.message());
-        } else {
-            entries.add(new QueueEntry(NOT_NUMBERED, delivery, QueueEntry.State.HANDED, false));
-            transientsAdded++;
-            transientBytes += delivery.message().sizeBytes();
         }
+    }
+
+    /** Appends a message even above the limits, because it may be acknowledged before its publisher is paused. */
+    private void offerWithoutGap(Delivery delivery) {
+        if (overflowed || !tryAppend(delivery)) {
+            overflowed = true;
+            reportDropped(DropReport.Cause.TRANSIENT_QUEUE_MEMORY, 0, delivery.message());
+            effects.queueOverflowed();
+            return;
+        }
+        boolean atLimit = size() >= settings.queue().messagesMax()
+                || transientBytes >= settings.queue().bytesMax();
+        if (effects.queueGrew(atLimit) && fullMessages == 0) {
+            fullMessages = size();
+            fullBytes = transientBytes;
+        }
+    }
+
+    private boolean tryAppend(Delivery delivery) {
+        if (!effects.hold(delivery.message())) { // the limits of queues do not bound their sum
+            return false;
+        }
+        entries.add(new QueueEntry(NOT_NUMBERED, delivery, QueueEntry.State.HANDED, false));
+        transientsAdded++;
+        transientBytes += delivery.message().sizeBytes();
+        return true;
     }
 
     QueueEntry removeFirst() {
@@ -85,7 +119,18 @@ final class WaitingMessages {
         if (entry.sequence() == NOT_NUMBERED) {
             release(entry);
         }
+        if (size() <= fullMessages / 2 && transientBytes <= fullBytes / 2) {
+            clearFull();
+        }
         return entry;
+    }
+
+    private void clearFull() {
+        if (fullMessages > 0) {
+            fullMessages = 0;
+            fullBytes = 0;
+            effects.queueDrained();
+        }
     }
 
     private void release(QueueEntry entry) {
@@ -102,6 +147,7 @@ final class WaitingMessages {
             reportOutcome(entry.message(), DropReport.Cause.SESSION_CLOSED);
         });
         ended = true;
+        clearFull();
     }
 
     /** Returns whether a message is within the limits of a transient session's queue. */

@@ -137,7 +137,8 @@ public record SessionSettings(
      * @param messagesMax the maximum number of messages queued for a transient session
      * @param bytesMax the maximum bytes queued for a transient session
      * @param unreadBytesMax the maximum bytes of QoS 0 messages buffered for a slow consumer
-     * @param overflow the policy for a full queue. Publishers cannot be rejected here, so REFUSE acts like DROP_NEWEST
+     * @param overflow the policy for a full queue. Publishers cannot be rejected here, so REFUSE pauses them and then
+     *     disconnects the client. At QoS 0, it acts like DROP_NEWEST
      */
     public record QueueSettings(int messagesMax, long bytesMax, long unreadBytesMax, QueueOverflow overflow) {
         public QueueSettings {
@@ -198,10 +199,10 @@ public record SessionSettings(
                     /* pendingBytesMax= */ 4L << 20),
             new RateLimit(/* messagesPerSecond= */ 0, /* bytesPerSecond= */ 0),
             new QueueSettings(
-                    /* messagesMax= */ 10_000,
-                    /* bytesMax= */ 8L << 20,
+                    /* messagesMax= */ Integer.MAX_VALUE,
+                    /* bytesMax= */ Long.MAX_VALUE,
                     /* unreadBytesMax= */ 16L << 20,
-                    /* overflow= */ QueueOverflow.DROP_NEWEST),
+                    /* overflow= */ QueueOverflow.REFUSE),
             /* subscriptionsMax= */ 0,
             /* retainAsPublished= */ ClientIdPatterns.NONE,
             /* copyPerSubscription= */ new ClientIdPatterns(List.of("nodered*")),
@@ -239,6 +240,24 @@ public record SessionSettings(
                 inFlight,
                 publishRateLimit,
                 queue,
+                subscriptionsMax,
+                retainAsPublished,
+                copyPerSubscription,
+                automaticFilters,
+                information,
+                extensions);
+    }
+
+    /** Returns these settings with other limits for a connection's queues. */
+    public SessionSettings with(QueueSettings other) {
+        return new SessionSettings(
+                times,
+                expiry,
+                packets,
+                topicAliases,
+                inFlight,
+                publishRateLimit,
+                other,
                 subscriptionsMax,
                 retainAsPublished,
                 copyPerSubscription,

@@ -86,6 +86,21 @@ public interface ConnectionEffects {
     /** Releases the memory that {@link #hold} reserved for a message. */
     void releaseMemory(Message message);
 
+    /**
+     * Reports that a message has entered the queue of a transient session that drops nothing. If the queue is full, the
+     * broker pauses its publishers, and later disconnects the client.
+     *
+     * @param atOwnLimit whether the queue has reached a limit of its {@code QueueSettings}
+     * @return whether the queue is full; {@link #queueDrained} must then follow
+     */
+    boolean queueGrew(boolean atOwnLimit);
+
+    /** Reports that a full transient queue has drained to half, or that its session has ended. */
+    void queueDrained();
+
+    /** Requests a disconnect with 0x97, because a transient queue has had no memory for a message. */
+    void queueOverflowed();
+
     /** Reports that the topics of the client's Topic Aliases have grown or shrunk. */
     default void aliased(int addedBytes) {}
 

@@ -177,6 +177,7 @@ class DeliveriesTest {
 
     @Test
     void queueOfATransientSessionIsBoundedAndDropsTheNewest() {
+        settings.queueOverflow = QueueOverflow.DROP_NEWEST;
         settings.transientQueueMessagesMax = 2;
         TestClient client = new TestClient(settings)
                 .with(Property.RECEIVE_MAXIMUM, 1)
@@ -210,7 +211,7 @@ class DeliveriesTest {
     void queueOfATransientSessionIsBoundedByBytes() {
         TestClient client = new TestClient().connected();
         int size = client.message(1, "a").sizeBytes();
-        for (QueueOverflow overflow : QueueOverflow.values()) {
+        for (QueueOverflow overflow : List.of(QueueOverflow.DROP_NEWEST, QueueOverflow.DROP_OLDEST)) {
             settings.queueOverflow = overflow;
             settings.transientQueueBytesMax = 2L * size;
             client = new TestClient(settings).connected().writable(false);
@@ -223,6 +224,36 @@ class DeliveriesTest {
             assertThat(client.topics())
                     .isEqualTo(overflow == QueueOverflow.DROP_OLDEST ? List.of("b", "c", "d") : List.of("a", "b", "d"));
         }
+    }
+
+    @Test
+    void aTransientQueueThatDropsNothingIsFullFromItsLimitUntilHalfOfIt() {
+        settings.transientQueueMessagesMax = 2;
+        settings.queueOverflow = QueueOverflow.REFUSE;
+        TestClient client =
+                new TestClient(settings).with(Property.RECEIVE_MAXIMUM, 1).connected();
+
+        client.deliver(1, "sent").deliver(1, "a");
+        assertThat(client.effects.queueFull).isFalse();
+        client.deliver(1, "b").deliver(1, "c").send(pubAck(1));
+        assertThat(client.effects.queueFull).isTrue();
+        client.send(pubAck(2));
+        assertThat(client.effects.queueFull).isFalse();
+
+        client.send(pubAck(3));
+        assertThat(client.topics()).containsExactly("sent", "a", "b", "c");
+    }
+
+    @Test
+    void noMessageFollowsOneThatHadNoMemory() { // [no silent gap]
+        settings.queueOverflow = QueueOverflow.REFUSE;
+        TestClient client = new TestClient(settings).connected().writable(false);
+        client.effects.heldMax = 1;
+
+        client.deliver(1, "held").deliver(1, "lost").writable(true).deliver(1, "later");
+
+        assertThat(client.topics()).containsExactly("held");
+        assertThat(client.effects.queueOverflowed).isTrue();
     }
 
     @Test

@@ -31,7 +31,7 @@ class LossReportsTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"DROP_NEWEST", "DROP_OLDEST"})
     void aFullTransientQueueNamesTheLimitThatWasReached(QueueOverflow rule) {
         settings.queueOverflow = rule;
         settings.transientQueueMessagesMax = 2;

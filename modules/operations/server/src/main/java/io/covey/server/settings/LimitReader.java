@@ -35,6 +35,10 @@ import java.util.Map;
 public final class LimitReader {
     private static final long MIB = 1 << 20;
 
+    // The default limits of a transient queue with a policy that drops. The size is per MiB of the packet size.
+    private static final int DROPPING_QUEUE_MESSAGES = 10_000;
+    private static final long DROPPING_QUEUE_BYTES = 8 * MIB;
+
     private LimitReader() {}
 
     private static List<String> automaticFilters(Configuration configuration) {
@@ -105,11 +109,7 @@ public final class LimitReader {
                         /* pendingMax= */ configuration.get(MqttKeys.PENDING_PUBLISHES),
                         /* pendingBytesMax= */ configuration.get(MqttKeys.PENDING_PUBLISH_BYTES)),
                 rejectionRate(configuration),
-                new SessionSettings.QueueSettings(
-                        configuration.get(MqttKeys.QUEUE_TRANSIENT_MESSAGES),
-                        queueBytes(configuration, MqttKeys.QUEUE_TRANSIENT_BYTES),
-                        queueBytes(configuration, MqttKeys.QUEUE_UNREAD_BYTES),
-                        overflow(configuration.get(MqttKeys.QUEUE_OVERFLOW))),
+                connectionQueues(configuration),
                 configuration.get(MqttKeys.SUBSCRIPTIONS_PER_CLIENT),
                 new ClientIdPatterns(configuration.get(MqttKeys.RETAIN_AS_PUBLISHED_CLIENTS)),
                 new ClientIdPatterns(configuration.get(MqttKeys.COPY_PER_SUBSCRIPTION_CLIENTS)),
@@ -142,10 +142,26 @@ public final class LimitReader {
                 configuration.seconds(DelayedPublishKeys.RETRY_TIMEOUT));
     }
 
-    /** Returns the limit of a connection's queue. The default grows with the packet size, so that it holds the same number of the largest messages. */
-    private static long queueBytes(Configuration configuration, Key<Long> key) {
+    /**
+     * Returns the limits of a connection's queues. A transient queue drops messages only by an explicit policy. Default
+     * sizes grow with the packet size, so that they hold the same number of the largest messages.
+     */
+    private static SessionSettings.QueueSettings connectionQueues(Configuration configuration) {
+        QueueOverflow overflow = configuration.isSet(MqttKeys.QUEUE_OVERFLOW)
+                ? overflow(configuration.get(MqttKeys.QUEUE_OVERFLOW))
+                : QueueOverflow.REFUSE;
+        boolean drops = overflow != QueueOverflow.REFUSE;
         long packetMib = (configuration.get(MqttKeys.MAX_PACKET_SIZE) + MIB - 1) / MIB;
-        return configuration.get(key) * ("default".equals(configuration.source(key)) ? packetMib : 1);
+        int defaultMessages = drops ? DROPPING_QUEUE_MESSAGES : Integer.MAX_VALUE;
+        long defaultBytes = drops ? DROPPING_QUEUE_BYTES * packetMib : Long.MAX_VALUE;
+        int messages = configuration.get(MqttKeys.QUEUE_TRANSIENT_MESSAGES);
+        long bytes = configuration.get(MqttKeys.QUEUE_TRANSIENT_BYTES);
+        long unreadBytes = configuration.get(MqttKeys.QUEUE_UNREAD_BYTES);
+        return new SessionSettings.QueueSettings(
+                messages > 0 ? messages : defaultMessages,
+                bytes > 0 ? bytes : defaultBytes,
+                configuration.isSet(MqttKeys.QUEUE_UNREAD_BYTES) ? unreadBytes : unreadBytes * packetMib,
+                overflow);
     }
 
     public static ConnectionGate.Limits connections(Configuration configuration) {

@@ -160,11 +160,6 @@ class ServerSettingsTest {
                 to(
                         "mqtt.max-packet-size",
                         "20000000",
-                        s -> s.node().session().queue().bytesMax(),
-                        20L * (8 << 20)),
-                to(
-                        "mqtt.max-packet-size",
-                        "20000000",
                         s -> s.node().session().queue().unreadBytesMax(),
                         20L * (16 << 20)),
                 to("mqtt.input-bytes", "3000000", s -> s.connections().inputBytesMax(), 3_000_000L),
@@ -377,6 +372,22 @@ class ServerSettingsTest {
         assertThat(settings.buckets().queueBytesMax()).isEqualTo(64L << 20);
         assertThat(settings.limits())
                 .contains("mqtt.queue.messages=100000 mqtt.queue.bytes=67108864 ", "storage.spill=false");
+    }
+
+    @Test
+    void aTransientQueueDropsMessagesOnlyByAnExplicitPolicy() {
+        assertThat(settings(List.of()).node().session().queue()).isEqualTo(SessionSettings.DEFAULT.queue());
+        assertThat(settings(List.of("mqtt.queue.overflow=refuse"))
+                        .node()
+                        .session()
+                        .queue())
+                .isEqualTo(SessionSettings.DEFAULT.queue());
+        assertThat(settings(List.of("mqtt.queue.overflow=drop-newest", "mqtt.max-packet-size=20MiB"))
+                        .node()
+                        .session()
+                        .queue())
+                .isEqualTo(
+                        new SessionSettings.QueueSettings(10_000, 160L << 20, 320L << 20, QueueOverflow.DROP_NEWEST));
     }
 
     private static SpillSettings spill(ServerSettings settings) {

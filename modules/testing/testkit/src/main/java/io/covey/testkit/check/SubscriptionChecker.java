@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Messages of one publisher and topic arrive in order [message ordering]. No new message arrives after UNSUBACK.
  *
  * <p>A transient session may lose messages when its connection closes. Before that, a message may be missing only if
- * the node that acknowledged it died before it could resend it.
+ * the node that acknowledged it died before it could resend it. A full queue is no excuse [no silent gap].
  */
 public final class SubscriptionChecker {
     /** The maximum time until a node resends a message lost between nodes, even if the receiving node was frozen. */

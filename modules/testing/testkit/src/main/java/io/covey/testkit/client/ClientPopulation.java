@@ -275,6 +275,20 @@ public final class ClientPopulation {
         });
     }
 
+    /** Makes transient subscribers stop acknowledging now and then, sometimes until they are disconnected for it. */
+    public void stallTransientSubscribers() {
+        subscribers.stream().filter(each -> each.id.startsWith("transient")).forEach(this::stallSometimes);
+    }
+
+    private void stallSometimes(SimulatedSubscriber subscriber) {
+        events.after(events.between(3_000_000, 10_000_000), () -> {
+            if (!calm) {
+                subscriber.pauseFor(events.between(500_000, 6_000_000));
+                stallSometimes(subscriber);
+            }
+        });
+    }
+
     /** Makes all clients finish their pending work and start nothing new. */
     public void stopActivity() {
         calm = true;

@@ -6,6 +6,8 @@ import io.covey.broker.Node;
 import io.covey.broker.spi.NodeSettings;
 import io.covey.broker.spi.SharedPolicies;
 import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.QueueOverflow;
+import io.covey.connection.settings.SessionSettings;
 import io.covey.connection.spi.AuthenticationStep;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeLifecycle;
@@ -64,6 +66,7 @@ public final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient
     private IntConsumer ownerChanges = host -> {};
     private final InFlightBatches calls;
     private final SharedPolicies sharedPolicies;
+    private final SessionSettings sessionSettings;
     private final SingleOwnerChecker ownership = new SingleOwnerChecker(this::mayNotKnow);
     private final @Nullable SimulatedProcess[] processes;
     private Consumer<GridMember> booted = member -> {};
@@ -107,6 +110,7 @@ public final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient
                         WorkerScenario.strategies(),
                         tampering == Tampering.STALL_TIMEOUT_TOO_SHORT ? 1 : Scenario.STALL_TIMEOUT_MILLIS,
                         scenario.spreadAfter());
+        this.sessionSettings = sessionSettings(scenario, tampering);
         this.bugInjector = new BugInjector(tampering, this::deliver);
         SpillScenario settings = scenario.spill();
         this.spill = settings == null
@@ -198,6 +202,15 @@ public final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient
         return member;
     }
 
+    private static SessionSettings sessionSettings(Scenario scenario, Tampering tampering) {
+        SessionSettings.QueueSettings defaults = SimulatedReceipts.SETTINGS.queue();
+        return SimulatedReceipts.SETTINGS.with(new SessionSettings.QueueSettings(
+                tampering.hasSlowConsumersIn(scenario) ? scenario.queueMessagesMax() : defaults.messagesMax(),
+                defaults.bytesMax(),
+                defaults.unreadBytesMax(),
+                tampering == Tampering.TRANSIENT_QUEUE_DROPS ? QueueOverflow.DROP_NEWEST : defaults.overflow()));
+    }
+
     /** Returns the cluster time at a node. */
     long clusterMillis(GridMember member) {
         return bugInjector.clusterMillis(member.time.clock(), wallClocks.millis(member.process.host()));
@@ -214,7 +227,7 @@ public final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient
         Node node = new Node(
                 NodeSettings.clustered(processes.length, processes.length / 2 + 1)
                         .with(sharedPolicies)
-                        .with(SimulatedReceipts.SETTINGS),
+                        .with(sessionSettings),
                 process.id(),
                 loops,
                 shard -> new SimulatedGateway(

@@ -110,7 +110,9 @@ public enum Tampering {
     /** Results are used before their batch is synced. */
     SYNC_SKIPPED,
     /** A merging node gives a quorum to a side that another quorum has left behind. */
-    STALE_SIDE_RESUMES;
+    STALE_SIDE_RESUMES,
+    /** A full transient queue drops new messages, and its client stays connected. */
+    TRANSIENT_QUEUE_DROPS;
 
     /** Returns whether a run of this scenario can trigger the bug. */
     public boolean mayShowIn(Scenario scenario) {
@@ -129,12 +131,20 @@ public enum Tampering {
                 scenario.has(Feature.SHARED_BY_SESSIONS) && scenario.strategy().isOrdered();
             case HINT_BEFORE_CONFIRMATION -> scenario.has(Feature.SLOW_BACKUPS);
             case REFUSAL_IGNORED -> scenario.overflow() == QueueOverflow.REFUSE;
+            case TRANSIENT_QUEUE_DROPS -> hasSlowConsumersIn(scenario);
             case STALE_SIDE_RESUMES -> scenario.hasTwoSplits();
             case STALLED_CONSUMERS_COUNTED ->
                 scenario.spill() != null && scenario.spill().deliveryBytes() > 0;
             case TERM_CONSTANT -> scenario.has(Feature.OWNERS_CUT_OFF);
             default -> !concernsDisks() || scenario.spill() != null;
         };
+    }
+
+    /** Returns whether transient subscribers stall until their queues are full. The other bugs are injected without that. */
+    public boolean hasSlowConsumersIn(Scenario scenario) {
+        return (this == NONE || this == TRANSIENT_QUEUE_DROPS)
+                && scenario.has(Feature.SMALL_QUEUES)
+                && scenario.has(Feature.TRANSIENT_SUBSCRIBERS);
     }
 
     /** Returns whether the bug shows only in client events. The other bugs are injected without them. */
