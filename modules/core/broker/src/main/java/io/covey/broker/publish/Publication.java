@@ -70,6 +70,9 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
     /** Whether the message was also sent to other shards. */
     boolean channelled;
 
+    /** Whether the retained store has accepted the message, or will get it later. */
+    private boolean storeAccepted;
+
     // What its receivers need.
     /** The number by which buckets detect a duplicate; null for a publish that is never resent. */
     @Nullable
@@ -191,6 +194,7 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
 
     /** Omits the stage retain, because the message has been stored before or will be stored later. */
     public void skipRetaining() {
+        storeAccepted = message.retain();
         stage = Stage.READY;
     }
 
@@ -332,10 +336,16 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
         } else if (result instanceof Result.RetainedStored stored) {
             stage = Stage.READY;
             QuotaReason rejection = stored.refused();
-            owner.retained(this, rejection == null || isRetainedLater(rejection) ? null : rejection);
+            storeAccepted = rejection == null || isRetainedLater(rejection);
+            owner.retained(this, storeAccepted ? null : rejection);
         } else {
             throw new IllegalStateException("unexpected result for a publish: " + result);
         }
+    }
+
+    /** Returns whether later subscriptions can get this message from the retained store. */
+    public boolean isRetained() {
+        return storeAccepted && message.payload().length > 0;
     }
 
     private boolean isRetainedLater(QuotaReason rejection) {

@@ -12,6 +12,7 @@ import io.covey.bucket.command.Command.StoreRetained.OnRejection;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.protocol.Message;
 import java.util.ArrayDeque;
@@ -118,7 +119,9 @@ public final class RetainedWrites {
         LocalTenant tenant = tenants.of(message.topic());
         boolean atQuota = tenant != null && tenant.isRetainedFull();
 
-        Command store = new Command.StoreRetained(message.withTracking(false), origin, atQuota, onRejection);
+        // Each copy for a new subscription gets its own delivery receipt [one outcome].
+        Message kept = status.hasFormat(FormatVersion.RETAINED_RECEIPTS) ? message : message.withTracking(false);
+        Command store = new Command.StoreRetained(kept, origin, atQuota, onRejection);
         partition.lane.submit(store, true, result -> {
             Result.RetainedStored stored = (Result.RetainedStored) result;
             if (tenant != null && stored.refused() == QuotaReason.TENANT) {

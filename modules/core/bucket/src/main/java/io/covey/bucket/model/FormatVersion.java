@@ -36,6 +36,9 @@ public final class FormatVersion {
     /** A shard can ask the shards of other nodes to pause the publishers of its slow consumers. */
     public static final int FULL_QUEUES = 15;
 
+    /** A retained message stays tracked in its store, and a receipt can have the reason {@code retained}. */
+    public static final int RETAINED_RECEIPTS = 15;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 15;
 

@@ -17,8 +17,11 @@ public record DeliveryOutcome(TrackedMessage message, String group, String reaso
     public static final String REJECTED = "rejected";
     /** The message was sent at QoS 0. */
     public static final String QOS_0 = "qos0";
-    /** The receiver got the message as the retained one of a new subscription, which is not tracked. */
+    /** This copy was skipped, because a SUBSCRIBE has read the message from the retained store at the same time. */
     public static final String RETAINED_COPY = "retained_copy";
+
+    /** The message had no subscribers, but is retained. Each later subscription gets its own outcome. */
+    public static final String RETAINED = "retained";
 
     public static final String NO_SUBSCRIBERS = "no_subscribers";
     public static final String DEAD_LETTER = "dead_letter";
@@ -42,7 +45,7 @@ public record DeliveryOutcome(TrackedMessage message, String group, String reaso
         return switch (reason) {
             case ACKNOWLEDGED -> "acknowledged";
             case REJECTED -> REJECTED;
-            case QOS_0, RETAINED_COPY -> "unconfirmed";
+            case QOS_0, RETAINED_COPY, RETAINED -> "unconfirmed";
             case DEAD_LETTER -> "dropped";
             default -> message.sent() ? "unconfirmed" : "dropped";
         };
