@@ -27,7 +27,7 @@ import java.util.Map;
  * @param lastQuorum the member ids of the last quorum in which the node voted, separated by commas; may be empty
  * @param removed the dead nodes that were removed from the cluster, in the cluster layer's encoding; may be empty
  * @param clockHistory the offsets of the system clock before {@code clockAhead}, encoded; may be empty
- * @param unsynced whether the device may lack confirmed writes; not recorded by a standalone node
+ * @param unsynced whether the device may lack confirmed writes
  */
 public record NodeIdentity(
         String node,

@@ -1,6 +1,6 @@
 package io.covey.storage.format;
 
-/** Whether a cluster member has confirmed writes that its device may not have. */
+/** Whether a node has confirmed writes that its device may not have. */
 public enum UnsyncedWrites {
     /** All members ran with {@code storage.durability=fsync}, or the node has synced everything since. */
     NONE,

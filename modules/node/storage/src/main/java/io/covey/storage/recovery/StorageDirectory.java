@@ -364,18 +364,18 @@ public final class StorageDirectory {
 
     /** @param allSynced whether every write of the previous process is on the device now */
     private void recordUnsynced(Durability durability, boolean allSynced) {
-        if (identity.cluster().isEmpty()) {
-            return; // a standalone node has no other replica to wait for
-        }
+        boolean isMember = !identity.cluster().isEmpty();
         boolean lost = mayLackWrites() || (identity.unsynced() == UnsyncedWrites.CACHED && !allSynced);
         if (lost) {
             LOG.warn(
                     "storage: the last writes may be missing after a power loss or a failed fsync with"
-                            + " storage.durability=os, so recovery prefers other replicas; directory={}",
+                            + " storage.durability=os{}; directory={}",
+                    isMember ? ", so recovery prefers other replicas" : "",
                     disk);
         }
         whileRunning = durability == Durability.OS ? UnsyncedWrites.CACHED : UnsyncedWrites.NONE;
-        recordUnsynced(lost ? UnsyncedWrites.LOST : whileRunning);
+        // A standalone node has no other replica to wait for.
+        recordUnsynced(lost && isMember ? UnsyncedWrites.LOST : whileRunning);
     }
 
     private void recordUnsynced(UnsyncedWrites writes) {

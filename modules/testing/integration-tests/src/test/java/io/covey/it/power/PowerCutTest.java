@@ -68,6 +68,17 @@ class PowerCutTest {
     }
 
     @Test
+    void withOsAStandaloneNodeWarnsAfterACut() throws Exception {
+        ClusterProcesses node = nodes.start(1, "storage.durability=os");
+        nodes.failAndRestart(List.of(), List.of(0));
+        assertThat(node.node(0).log()).doesNotContain("may be missing");
+
+        nodes.failAndRestart(List.of(0), List.of());
+
+        assertThat(node.node(0).log()).contains("the last writes may be missing after a power loss");
+    }
+
+    @Test
     void byDefaultAClusterLosesNothing() throws Exception {
         ClusterProcesses cluster = nodes.start(3, RARE_SYNCS);
         try (NumberedTraffic traffic = new NumberedTraffic()) {
