@@ -22,7 +22,7 @@ public enum FindingKind {
     FILES_DAMAGED(
             WARNING,
             "Check the node's disk and log. Without another replica, restore a backup or accept the loss with storage.recovery=salvage."),
-    NODE_DOWN(CRITICAL, "Start it, or remove it with `covey remove-node`."),
+    NODE_DOWN(CRITICAL, "Start it. Only if it is permanently lost, remove it with `covey remove-node`."),
     NODE_NOT_READY(CRITICAL, "Check its log and /health/ready."),
     CLIENTS_STALLED(CRITICAL, "If no other finding names a node, check the CPU and disk load of all nodes."),
     THREAD_DIED(CRITICAL, "Restart the node, and report the error in its log."),
