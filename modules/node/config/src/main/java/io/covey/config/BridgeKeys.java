@@ -40,7 +40,7 @@ public final class BridgeKeys {
 
     public static final Key<List<String>> TOPICS = KEYS.define("bridges.*.topics")
             .describe(
-                    "topics to forward, as in mosquitto.conf: pattern, direction (out, in, both), QoS, local"
+                    "topics to forward, as in mosquitto.conf: pattern, direction (out, in, both), maximum QoS (default 2), local"
                             + " prefix, remote prefix, such as sensors/# both 1 local/ remote/; see docs/guides/integrate/bridges.md")
             .knownAs("actions.mqtt, sources.mqtt", "", "topic")
             .inVerneMq("vmq_bridge.*.topic.*")

@@ -1,5 +1,6 @@
 package io.covey.server;
 
+import io.covey.config.BridgeKeys;
 import io.covey.config.AccessKeys;
 import io.covey.config.AuthKeys;
 import io.covey.config.ClusterKeys;
@@ -28,6 +29,9 @@ public final class UpgradeNotes {
     private static final String PREFIX = "Upgrading from 0.5: ";
     private static final Pattern SINGLE_LEVEL = Pattern.compile("\\$\\{(?!topic})[^}]*(?<!/#)}");
     private static final Pattern JSON_TEMPLATE = Pattern.compile("(?s)^\\s*[\\[{].*\\$\\{");
+
+    /** A direction, which the long form of a rule quotes and may leave empty, followed by a QoS. */
+    private static final Pattern RULE_WITH_QOS = Pattern.compile("(?i)\\s(out|in|both|\"\\w*\")\\s+\"?[0-2]");
 
     private static final List<Note> NOTES = List.of(
             new Note(
@@ -72,6 +76,11 @@ public final class UpgradeNotes {
             new Note(
                     configuration -> hasJwt(configuration) && !configuration.isSet(AuthKeys.JWT_ALLOW_SUPERUSER),
                     "the JWT claim is_superuser no longer bypasses the ACL; if clients rely on it, set auth.jwt.allow-superuser=true"),
+            new Note(
+                    configuration -> configuration.names("bridges").stream()
+                            .flatMap(name -> configuration.get(BridgeKeys.TOPICS.named(name)).stream())
+                            .anyMatch(RULE_WITH_QOS.asPredicate().negate()),
+                    "a bridge rule without a QoS now forwards each message with its own QoS, and queues it during an outage; to keep QoS 0, write it in the rule, as in 'sensors/# out 0'"),
             new Note(
                     UpgradeNotes::losesLocalTrust,
                     "management.trust-local now defaults to auto, so local requests need credentials here; run covey as the node's user or root, give scripts a token from `covey tokens create`, and sign in with `covey dashboard`"),

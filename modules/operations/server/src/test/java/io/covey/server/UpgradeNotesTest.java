@@ -33,6 +33,8 @@ auth.password-file=p | management.trust-local=true | management.trust-local now
 management.users-file=u | management.trust-local=false | management.trust-local now
 auth.password-file=p & cluster.format-version=14 | cluster.format-version=auto | groups have no owners
                     auth.password-file=p | auth.password-file= | its first member
+bridges.b.topics=a/# in 1; b | bridges.b.topics=a/# in 1; b out 0 | rule without a QoS
+bridges.b.topics=a in "" x/ | bridges.b.topics=a "" 2 x/ | rule without a QoS
 tenancy.attribute=site | tenancy.required=true | tenancy.required now
 auth.jwt.key-file=k | auth.jwt.require-expiry=true | the claim exp
 auth.jwt.key-file=k | auth.jwt.allow-superuser=false | is_superuser

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Parses a bridge's topic rules, which use the syntax of Mosquitto's {@code topic} option. */
+/** Parses a bridge's topic rules. They have the syntax of Mosquitto's {@code topic} option, but default to QoS 2. */
 final class TopicRuleReader {
     private static final String ALLOWED =
             "pattern, direction (out, in, both), QoS (0, 1, 2), local prefix, remote prefix, such as"
@@ -81,7 +81,7 @@ final class TopicRuleReader {
         if (direction == null) {
             throw error(line, "the direction '" + part.apply(1) + "'", "out, in or both");
         }
-        String qos = part.apply(2).isEmpty() ? "0" : part.apply(2);
+        String qos = part.apply(2).isEmpty() ? "2" : part.apply(2); // a maximum, so each message keeps its own QoS
         if (!qos.matches("[0-2]")) {
             throw error(line, "the QoS '" + qos + "'", "0, 1 or 2");
         }

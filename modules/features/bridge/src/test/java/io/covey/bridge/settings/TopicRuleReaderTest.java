@@ -39,16 +39,16 @@ class TopicRuleReaderTest {
     }
 
     @Test
-    void missingWordsAreThoseOfMosquitto() {
+    void aRuleDefaultsToOutAndKeepsTheQosOfItsMessages() {
         assertThat(rules("f/#; a in; b both 2; c out 1 l/; d in 0 \"\" r/; topic e out; topic in"))
                 .containsExactly(
-                        new TopicRule("f/#", Direction.OUT, QoS.AT_MOST_ONCE, "", ""),
-                        new TopicRule("a", Direction.IN, QoS.AT_MOST_ONCE, "", ""),
+                        new TopicRule("f/#", Direction.OUT, QoS.EXACTLY_ONCE, "", ""),
+                        new TopicRule("a", Direction.IN, QoS.EXACTLY_ONCE, "", ""),
                         new TopicRule("b", Direction.BOTH, QoS.EXACTLY_ONCE, "", ""),
                         new TopicRule("c", Direction.OUT, QoS.AT_LEAST_ONCE, "l/", ""),
                         new TopicRule("d", Direction.IN, QoS.AT_MOST_ONCE, "", "r/"),
-                        new TopicRule("e", Direction.OUT, QoS.AT_MOST_ONCE, "", ""),
-                        new TopicRule("topic", Direction.IN, QoS.AT_MOST_ONCE, "", ""));
+                        new TopicRule("e", Direction.OUT, QoS.EXACTLY_ONCE, "", ""),
+                        new TopicRule("topic", Direction.IN, QoS.EXACTLY_ONCE, "", ""));
     }
 
     @Test
@@ -133,7 +133,7 @@ class TopicRuleReaderTest {
         assertThat(read(file("\n      - pattern: hall 1/#\n        direction: in\n        remote-prefix: x/\n"
                         + "      - {local-prefix: a, remote-prefix: b, qos: 2}\n      - '# out 1'\n")))
                 .containsExactly(
-                        new TopicRule("hall 1/#", Direction.IN, QoS.AT_MOST_ONCE, "", "x/"),
+                        new TopicRule("hall 1/#", Direction.IN, QoS.EXACTLY_ONCE, "", "x/"),
                         new TopicRule("", Direction.OUT, QoS.EXACTLY_ONCE, "a", "b"),
                         new TopicRule("#", Direction.OUT, QoS.AT_LEAST_ONCE, "", ""));
     }

@@ -1,5 +1,6 @@
 package io.covey.cli.mosquitto;
 
+import java.util.regex.Pattern;
 import io.covey.config.ConfigurationException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -18,6 +19,9 @@ final class BridgeImport {
 
     /** The index of the first prefix among the words of a {@code topic} option. */
     private static final int FIRST_PREFIX = 3;
+
+    private static final Pattern WITH_QOS = Pattern.compile("(?i) (out|in|both) \\S");
+    private static final Pattern WITH_DIRECTION = Pattern.compile("(?i) (out|in|both)$");
 
     private final ImportResult result;
     private final Set<String> names = new HashSet<>();
@@ -170,7 +174,7 @@ final class BridgeImport {
         }
     }
 
-    /** Returns a topic rule without the comment that may follow its QoS. */
+    /** Returns a topic rule without the comment that may follow its QoS, and with Mosquitto's default QoS of 0. */
     private String rule(MosquittoOption option) {
         List<String> words = new ArrayList<>();
         for (String word : option.words()) {
@@ -183,6 +187,9 @@ final class BridgeImport {
         if (rule.contains(";")) {
             result.reject(option, "Covey would read the semicolon as the start of another rule");
         }
-        return rule;
+        if (WITH_QOS.matcher(rule).find()) {
+            return rule;
+        }
+        return rule + (WITH_DIRECTION.matcher(rule).find() ? " 0" : " out 0");
     }
 }

@@ -233,6 +233,9 @@ class ImportCommandTest {
                 restart_timeout 20
                 topic # out 1 # everything
                 topic cmd/# in 2 "" gw-7/
+                topic alarms/#
+                topic time in
+                topic "hall 1/#" both
                 """),
                 """
                 listeners.tcp.enabled=false
@@ -246,7 +249,7 @@ class ImportCommandTest {
                 bridges.edge-to-cloud.notifications=local
                 bridges.edge-to-cloud.notification-topic=gw/link
                 bridges.edge-to-cloud.retry-max=20
-                bridges.edge-to-cloud.topics=# out 1; cmd/# in 2 "" gw-7/
+                bridges.edge-to-cloud.topics=# out 1; cmd/# in 2 "" gw-7/; alarms/# out 0; time in 0; "hall 1/#" both 0
                 """);
         assertThat(err.toString()).contains("CAMELLIA").doesNotContain("it's");
     }
