@@ -454,8 +454,13 @@ public final class Connection {
      * packets [MQTT-4.6.0-2..3].
      */
     public void published(long token, ReasonCode reason, long nowMillis) {
-        if (phase == ConnectionPhase.CONNECTED) {
+        if (phase != ConnectionPhase.CONNECTED) {
+            return;
+        }
+        try {
             closeIfNeeded(live().inbound.published(token, reason));
+        } catch (ProtocolViolation violation) {
+            fail(violation);
         }
     }
 

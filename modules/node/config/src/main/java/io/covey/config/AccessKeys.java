@@ -82,10 +82,11 @@ public final class AccessKeys {
             .duration(Unit.SECONDS, 60, 0, 86_400);
 
     public static final Key<String> REFUSED_PUBLISH = KEYS.define("access.refused-publish")
-            .describe("action on a PUBLISH that the ACL denies; drop: discard the message, keep the"
-                    + " connection, and return a reason code to MQTT 5 clients; disconnect: close the" + " connection")
+            .describe("action on a PUBLISH that the ACL denies; reject: return a reason code to MQTT 5 clients, and"
+                    + " close an MQTT 3 connection at QoS 1 or 2; drop: like reject, but acknowledge and discard an MQTT 3"
+                    + " message; disconnect: always close the connection")
             .knownAs("authorization.deny_action", "", "")
-            .choice("drop", List.of("drop", "disconnect"));
+            .choice("reject", List.of("reject", "drop", "disconnect"));
 
     /** The keys of the HTTP client for {@link #HTTP_URL}. */
     public static final HttpKeys HTTP =

@@ -22,7 +22,9 @@ class ReleasedKeysTest {
             "mqtt.queue.transient-messages",
             "0",
             "mqtt.queue.transient-bytes",
-            "0");
+            "0",
+            "access.refused-publish",
+            "reject");
 
     @ParameterizedTest
     @CsvFileSource(resources = "/released-keys.tsv", delimiter = '\t', quoteCharacter = '\'')

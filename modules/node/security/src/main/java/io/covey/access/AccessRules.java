@@ -9,6 +9,7 @@ import io.covey.config.ListenerKeys;
 import io.covey.config.TextFile;
 import io.covey.config.UnusableFileException;
 import io.covey.config.WatchedFile;
+import io.covey.connection.spi.DenialPolicy;
 import io.covey.connection.spi.Permissions;
 import io.covey.outbound.HttpSettings;
 import io.covey.protocol.QoS;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -39,7 +41,7 @@ public final class AccessRules implements AccessControl {
 
     private volatile RuleSource source;
     private volatile @Nullable HttpAclService service;
-    private final boolean endsRefusedPublisher;
+    private final DenialPolicy denialPolicy;
     private final AclHistory history;
     private final AtomicInteger revision = new AtomicInteger();
     private final Function<ClientIdentity, Fallback> fallbacks = this::fallback;
@@ -75,8 +77,8 @@ public final class AccessRules implements AccessControl {
         this.history = history;
         recordRules(configuration);
         this.source = source;
-        this.endsRefusedPublisher =
-                configuration.get(AccessKeys.REFUSED_PUBLISH).equals("disconnect");
+        this.denialPolicy = new DenialPolicy(DenialPolicy.Publish.valueOf(
+                configuration.get(AccessKeys.REFUSED_PUBLISH).toUpperCase(Locale.ROOT)));
 
         this.denials = denials;
         prepareSources(configuration).apply();
@@ -89,7 +91,7 @@ public final class AccessRules implements AccessControl {
             ListenerAcl acl = listeners.get(listener); // a listener keeps its file while it is open
             if (acl == null) {
                 WatchedFile<Rules> file = watch(configuration, ListenerKeys.ACCESS_FILE.named(listener), List.of());
-                acl = new ListenerAcl(file, denials, endsRefusedPublisher);
+                acl = new ListenerAcl(file, denials, denialPolicy);
             }
             acls.put(listener, acl);
         }
@@ -265,7 +267,7 @@ public final class AccessRules implements AccessControl {
                         List.of(),
                         any -> needsRules ? Fallback.DENIED : Fallback.UNRESTRICTED,
                         DenialListener.NONE,
-                        false)
+                        DenialPolicy.DEFAULT)
                 .test(publishes, topic, qos, retain);
     }
 
@@ -431,8 +433,7 @@ public final class AccessRules implements AccessControl {
         }
         // Never Permissions.ALL: the first rule may be added while the client is connected.
 
-        return new RulePermissions(
-                () -> source.rules(), client, List.copyOf(own), fallbacks, listener, endsRefusedPublisher);
+        return new RulePermissions(() -> source.rules(), client, List.copyOf(own), fallbacks, listener, denialPolicy);
     }
 
     @Override

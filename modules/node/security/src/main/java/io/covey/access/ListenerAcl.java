@@ -1,6 +1,7 @@
 package io.covey.access;
 
 import io.covey.config.WatchedFile;
+import io.covey.connection.spi.DenialPolicy;
 import io.covey.connection.spi.Permissions;
 import io.covey.protocol.QoS;
 import java.util.List;
@@ -14,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 final class ListenerAcl implements AccessControl {
     private final WatchedFile<Rules> file;
     private final DenialListener denials;
-    private final boolean disconnectsOnDeniedPublish;
+    private final DenialPolicy denialPolicy;
 
-    ListenerAcl(WatchedFile<Rules> file, DenialListener denials, boolean disconnectsOnDeniedPublish) {
+    ListenerAcl(WatchedFile<Rules> file, DenialListener denials, DenialPolicy denialPolicy) {
         this.file = file;
         this.denials = denials;
-        this.disconnectsOnDeniedPublish = disconnectsOnDeniedPublish;
+        this.denialPolicy = denialPolicy;
     }
 
     @Override
@@ -34,12 +35,7 @@ final class ListenerAcl implements AccessControl {
 
     private RulePermissions permissions(ClientIdentity client, DenialListener listener) {
         return new RulePermissions(
-                file::content,
-                client,
-                List.of(),
-                any -> RulePermissions.Fallback.DENIED,
-                listener,
-                disconnectsOnDeniedPublish);
+                file::content, client, List.of(), any -> RulePermissions.Fallback.DENIED, listener, denialPolicy);
     }
 
     @Override

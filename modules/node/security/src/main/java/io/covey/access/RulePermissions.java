@@ -1,6 +1,7 @@
 package io.covey.access;
 
 import io.covey.access.ClientRules.Decision;
+import io.covey.connection.spi.DenialPolicy;
 import io.covey.connection.spi.Permissions;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.Namespace;
@@ -23,7 +24,7 @@ final class RulePermissions implements Permissions {
     private final Supplier<Rules> source;
     private final ClientIdentity client;
     private final DenialListener denials;
-    private final boolean endsRefusedPublisher;
+    private final DenialPolicy denialPolicy;
     private final List<RuleTree> perClientRules;
     private final Function<ClientIdentity, Fallback> fallback;
     private Rules rules;
@@ -56,13 +57,13 @@ final class RulePermissions implements Permissions {
             List<RuleTree> perClientRules,
             Function<ClientIdentity, Fallback> fallback,
             DenialListener denials,
-            boolean endsRefusedPublisher) {
+            DenialPolicy denialPolicy) {
         this.perClientRules = perClientRules;
         this.fallback = fallback;
         this.source = source;
         this.client = client;
         this.denials = denials;
-        this.endsRefusedPublisher = endsRefusedPublisher;
+        this.denialPolicy = denialPolicy;
         this.rules = source.get();
         this.own = select(rules);
     }
@@ -260,8 +261,8 @@ final class RulePermissions implements Permissions {
     }
 
     @Override
-    public boolean disconnectsOnDeniedPublish() {
-        return endsRefusedPublisher;
+    public DenialPolicy denialPolicy() {
+        return denialPolicy;
     }
 
     @Override

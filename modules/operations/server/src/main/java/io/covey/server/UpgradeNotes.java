@@ -1,8 +1,8 @@
 package io.covey.server;
 
-import io.covey.config.BridgeKeys;
 import io.covey.config.AccessKeys;
 import io.covey.config.AuthKeys;
+import io.covey.config.BridgeKeys;
 import io.covey.config.ClusterKeys;
 import io.covey.config.Configuration;
 import io.covey.config.Key;
@@ -57,9 +57,10 @@ public final class UpgradeNotes {
                             && !configuration.isSet(AccessKeys.OPEN_EVENTS),
                     "access.open-events now defaults to false here; a client that reads client events or delivery receipts needs a rule for $events/# before it reconnects, or its queued events are dropped; access.open-events=true helps only while no role or rule exists"),
             new Note(
-                    configuration -> identifiesClients(configuration)
-                            || hasNodeWideRules(configuration)
-                            || ofAnyListener(configuration, ListenerKeys.ACCESS_FILE),
+                    configuration -> mayHaveRules(configuration) && !configuration.isSet(AccessKeys.REFUSED_PUBLISH),
+                    "access.refused-publish now defaults to reject, so a denied MQTT 3 publish at QoS 1 or 2 closes its connection; if clients rely on the acknowledgement, set access.refused-publish=drop"),
+            new Note(
+                    UpgradeNotes::mayHaveRules,
                     "with any ACL rule or role, a $share group admits only the user of its first member and that user's roles; other workers, and those of a declared group, need the rule 'allow user WORKER subscribe $share/NAME/#'"),
             new Note(
                     configuration -> identifiesClients(configuration)
@@ -132,6 +133,12 @@ public final class UpgradeNotes {
         return configuration.listeners().stream()
                         .anyMatch(listener -> !configuration.get(ListenerKeys.ALLOW_ANONYMOUS.named(listener.name())))
                 || !configuration.get(AccessKeys.OPEN_EVENTS);
+    }
+
+    private static boolean mayHaveRules(Configuration configuration) {
+        return identifiesClients(configuration)
+                || hasNodeWideRules(configuration)
+                || ofAnyListener(configuration, ListenerKeys.ACCESS_FILE);
     }
 
     private static boolean hasNodeWideRules(Configuration configuration) {

@@ -242,7 +242,8 @@ class CoveyTest {
                 credentials.setUserName(user);
                 credentials.setPassword((user.equals("anna") ? "secret" : "other").toCharArray());
                 writer.connect(credentials);
-                writer.publish("private/of", user.getBytes(UTF_8), 1, false);
+                int qos = user.equals("anna") ? 1 : 0; // a denial at QoS 1 would close the connection
+                writer.publish("private/of", user.getBytes(UTF_8), qos, false);
                 writer.disconnect();
             }
             assertThat(next()).isEqualTo("private/of anna");

@@ -1,6 +1,7 @@
 package io.covey.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,7 +96,7 @@ class AccessTest {
         }
     }
 
-    /** Before MQTT 5.0 nobody can be told that a publish was refused: it is acknowledged and goes nowhere. */
+    /** Before MQTT 5.0 nobody can be told that a publish was refused: the connection closes instead. */
     @Test
     void olderClientsAreServedToo() throws Exception {
         MqttConnectOptions options = new MqttConnectOptions();
@@ -110,14 +111,18 @@ class AccessTest {
 
             int granted = old.subscribeWithResponse("news/#").getGrantedQos()[0];
             int denied = grantedOrRefused(old, "old/#");
-            old.publish("old/1", new byte[1], 1, false);
+            assertThatThrownBy(() -> old.publish("old/1", new byte[1], 1, false))
+                    .isInstanceOf(MqttException.class);
             editor.publish("old/end", false);
 
             assertThat(granted).isEqualTo(1);
             assertThat(denied).isEqualTo(refused);
             assertThat(editor.topicsUntil("old/end")).isEmpty();
+            Waiting.until("the client notices", () -> !old.isConnected());
+            Waiting.untilDone(
+                    "the log has the reason", () -> assertThat(nodes.node(0).log())
+                            .contains("the client is not authorized to publish to the topic"));
         } finally {
-            old.disconnect();
             old.close();
         }
     }

@@ -4,6 +4,7 @@ import io.covey.connection.settings.ConnectionParameters;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.connection.spi.ConnectionEffects;
 import io.covey.connection.spi.ConnectionEvent;
+import io.covey.connection.spi.DenialPolicy;
 import io.covey.connection.spi.Permissions;
 import io.covey.connection.spi.PublishHandler;
 import io.covey.connection.spi.PublishOutcome;
@@ -39,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Only MQTT 5.0 can report a rejected publish. An MQTT 3 client is disconnected instead [MQTT311-4.8.0-2], so that
- * it keeps the message and resends it after reconnecting. If it is not authorized, it gets a positive acknowledgement
- * [MQTT311-3.3.5-2].
+ * it keeps the message and resends it after reconnecting. If it is not authorized, the {@link DenialPolicy} may give it
+ * a positive acknowledgement instead [MQTT311-3.3.5-2].
  */
 public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
     private static final int QOS_1 = 1;
@@ -76,6 +77,9 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
     private final PendingPublishes pending = new PendingPublishes();
     private @Nullable ArrayDeque<DeferredAck> deferredAcks;
     private int releasesPending;
+
+    /** Whether a denied publish closes the connection once the earlier ones are acknowledged. */
+    private boolean closing;
 
     /** The Reason Strings of rejected publishes that wait for earlier acknowledgements, by token. */
     private @Nullable Map<Long, String> reasonStrings;
@@ -128,6 +132,10 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
 
     /** Handles an incoming PUBLISH. */
     public void publish(Publish packet, long nowMillis) {
+        if (closing) {
+            publishes.notPublished(PublishOutcome.DROPPED_CONNECTION_CLOSED);
+            return;
+        }
         long newestToken = pending.newestToken();
         try {
             process(packet, nowMillis);
@@ -172,8 +180,8 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
     }
 
     /**
-     * Rejects a PUBLISH with a reason code in its acknowledgement. If no acknowledgement can carry one, an unauthorized
-     * message is dropped, as in other brokers, and any other rejection closes the connection.
+     * Rejects a PUBLISH with a reason code in its acknowledgement. If no acknowledgement can carry one, the
+     * {@link DenialPolicy} decides about an unauthorized message, and any other rejection closes the connection.
      */
     private void reject(Publish packet, String topic, ReasonCode reason) {
         boolean acknowledged =
@@ -184,11 +192,20 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
             throw new ProtocolViolation(reason, "3.3", "PUBLISH rejected: " + cause);
         }
         effects.reportRefused(ConnectionEvent.PUBLISH_REFUSED, reason, topic, packet.qos());
-        if (reason == ReasonCode.NOT_AUTHORIZED && checks.disconnectsPublisher(topic)) { // [MQTT311-3.3.5-2]
-            throw new ProtocolViolation(reason, "MQTT311-3.3.5-2", "not authorized to publish to this topic");
-        }
-        if (acknowledged) {
+        if (reason == ReasonCode.NOT_AUTHORIZED
+                && checks.disconnectsPublisher(topic, acknowledged && !parameters.isV5())) { // [MQTT311-3.3.5-2]
+            closing = true;
+            closeIfDrained();
+        } else if (acknowledged) {
             acknowledgeInOrder(packet, reason);
+        }
+    }
+
+    /** Waits for the earlier publishes, which the client would otherwise resend, and duplicate, at every reconnect. */
+    private void closeIfDrained() {
+        if (closing && pending.size() == 0) {
+            throw new ProtocolViolation(
+                    ReasonCode.NOT_AUTHORIZED, "MQTT311-3.3.5-2", "not authorized to publish to this topic");
         }
     }
 
@@ -298,6 +315,7 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
      * Records the outcome of a publish, and sends the acknowledgements that are now next in order.
      *
      * @return the reason for closing the connection, or null
+     * @throws ProtocolViolation if a denied publish has waited for this one
      */
     public @Nullable ReasonCode published(long token, ReasonCode reason) {
         pending.complete(token, reason);
@@ -319,6 +337,7 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
             sendDeferredAcks(done);
             outcome = pending.oldestOutcome();
         }
+        closeIfDrained();
         releaseWhenDrained();
         return null;
     }

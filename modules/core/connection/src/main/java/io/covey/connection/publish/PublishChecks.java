@@ -132,10 +132,18 @@ public final class PublishChecks {
 
     /**
      * Returns whether an unauthorized publish to this topic closes the connection. Publishing to a reserved topic never
-     * does.
+     * does, because no correction of the ACL would let its retry succeed.
+     *
+     * @param looksAccepted whether the client would otherwise get a positive acknowledgement
      */
-    boolean disconnectsPublisher(String topic) {
-        return permissions.disconnectsOnDeniedPublish() && rejection(topic, clientId, settings) == null;
+    boolean disconnectsPublisher(String topic, boolean looksAccepted) {
+        return switch (permissions.denialPolicy().publish()) {
+                    // Mosquitto's bridges report their state at QoS 1, and few ACLs allow that.
+                    case REJECT -> looksAccepted && !topic.equals(BridgeStateTopics.of(clientId));
+                    case DROP -> false;
+                    case DISCONNECT -> true;
+                }
+                && rejection(topic, clientId, settings) == null;
     }
 
     /** Returns the reason for rejecting a Will, or null. */

@@ -138,8 +138,8 @@ public final class IsolatedPermissions implements Permissions {
     }
 
     @Override
-    public boolean disconnectsOnDeniedPublish() {
-        return acl.disconnectsOnDeniedPublish();
+    public DenialPolicy denialPolicy() {
+        return acl.denialPolicy();
     }
 
     @Override

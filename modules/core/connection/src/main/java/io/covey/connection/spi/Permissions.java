@@ -111,9 +111,9 @@ public interface Permissions {
         return Namespace.GLOBAL;
     }
 
-    /** Returns whether an unauthorized publish closes the connection. Otherwise only the message is dropped. */
-    default boolean disconnectsOnDeniedPublish() {
-        return false;
+    /** Returns what happens to the messages that these permissions deny. */
+    default DenialPolicy denialPolicy() {
+        return DenialPolicy.DEFAULT;
     }
 
     /**

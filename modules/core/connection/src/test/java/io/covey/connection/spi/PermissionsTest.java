@@ -20,6 +20,7 @@ import io.covey.protocol.packet.ConnAck;
 import io.covey.protocol.packet.Connect;
 import io.covey.protocol.packet.PubAck;
 import io.covey.protocol.packet.SubAck;
+import io.covey.protocol.topic.BridgeStateTopics;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
@@ -148,10 +149,10 @@ class PermissionsTest {
     /** Permissions that an operator can change while the client is connected. */
     private static final class Changing implements Permissions {
         private final Set<String> refused = new HashSet<>();
-        private final boolean ends;
+        private final DenialPolicy policy;
 
-        private Changing(boolean ends) {
-            this.ends = ends;
+        private Changing(DenialPolicy.Publish publish) {
+            this.policy = new DenialPolicy(publish);
         }
 
         @Override
@@ -170,8 +171,8 @@ class PermissionsTest {
         }
 
         @Override
-        public boolean disconnectsOnDeniedPublish() {
-            return ends;
+        public DenialPolicy denialPolicy() {
+            return policy;
         }
 
         @Override
@@ -180,7 +181,7 @@ class PermissionsTest {
         }
     }
 
-    private final Changing changing = new Changing(false);
+    private final Changing changing = new Changing(DenialPolicy.Publish.DROP);
 
     private TestClient connectedWith(Changing permissions, TestClient client) {
         client.sendConnect()
@@ -237,7 +238,7 @@ class PermissionsTest {
     @EnumSource(ProtocolVersion.class)
     @DisplayName("[MQTT311-3.3.5-2] the operator may have the connection end with a publish that is not allowed")
     void aRefusedPublishMayEndTheConnection(ProtocolVersion version) {
-        Changing ending = new Changing(true);
+        Changing ending = new Changing(DenialPolicy.Publish.DISCONNECT);
         ending.refused.add("secret");
         TestClient client = connectedWith(ending, new TestClient().version(version));
 
@@ -290,5 +291,58 @@ class PermissionsTest {
 
         assertThat(client.effects.opening.will()).isNull();
         assertThat(client.events()).containsExactly(ConnectionEvent.PUBLISH_REFUSED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    @DisplayName("[MQTT311-3.3.5-2] a denied MQTT 3 publish is not acknowledged: the connection closes")
+    void aDeniedMqtt3PublishClosesTheConnection(int qos) {
+        TestClient client = connected(new TestClient().version(ProtocolVersion.V3_1_1));
+
+        client.send(publish(0, 0, "foreign/a"));
+        assertThat(client.effects.closed).isFalse();
+        client.send(publish(qos, 5, "foreign/a"));
+
+        assertThat(client.wire()).isEmpty();
+        assertThat(client.effects.closed).isTrue();
+        assertThat(client.effects.reports)
+                .contains(new RecordingEffects.Report(ConnectionEvent.VIOLATION, ReasonCode.NOT_AUTHORIZED));
+    }
+
+    @Test
+    void thePublishesBeforeADeniedOneAreAcknowledgedAndThoseAfterItAreNotProcessed() {
+        TestClient client = connected(new TestClient().version(ProtocolVersion.V3_1_1));
+
+        client.send(publish(1, 4, "own/before"))
+                .send(publish(1, 5, "foreign/a"))
+                .send(publish(1, 6, "own/after"));
+        assertThat(client.effects.closed).isFalse();
+        client.connection.published(client.effects.publishes.get(0).token(), ReasonCode.SUCCESS, client.nowMillis);
+
+        assertThat(client.effects.publishes).hasSize(1);
+        assertThat(client.wire()).containsExactly(new PubAck(4, ReasonCode.SUCCESS, Properties.EMPTY));
+        assertThat(client.effects.closed).isTrue();
+    }
+
+    @Test
+    void theOperatorMayHaveADeniedMqtt3PublishAcknowledged() {
+        changing.refused.add("secret");
+        TestClient client = connectedWith(changing, new TestClient().version(ProtocolVersion.V3_1_1));
+
+        client.send(publish(1, 5, "secret"));
+
+        assertThat(client.wire()).containsExactly(new PubAck(5, ReasonCode.SUCCESS, Properties.EMPTY));
+        assertThat(client.effects.publishes).isEmpty();
+        assertThat(client.effects.closed).isFalse();
+    }
+
+    @Test
+    void aBridgeWhoseStateNotificationIsDeniedStaysConnected() {
+        TestClient client = connected(new TestClient().version(ProtocolVersion.V3_1_1));
+
+        client.send(publish(1, 5, BridgeStateTopics.of(client.connection.view().clientId())));
+
+        assertThat(client.wire()).containsExactly(new PubAck(5, ReasonCode.SUCCESS, Properties.EMPTY));
+        assertThat(client.effects.closed).isFalse();
     }
 }

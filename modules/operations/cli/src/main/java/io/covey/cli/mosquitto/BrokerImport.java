@@ -44,6 +44,7 @@ final class BrokerImport {
             new BridgeImport(result).translate(source.bridges);
             UntranslatedOptions.report(global, result);
         }
+        result.set("access.refused-publish", "drop");
         result.set("mqtt.copy-per-subscription-clients", "*");
     }
 

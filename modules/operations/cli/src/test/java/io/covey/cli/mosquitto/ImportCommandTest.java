@@ -100,6 +100,7 @@ class ImportCommandTest {
                 management.trust-local=auto
                 log.file=
                 log.connections=true
+                access.refused-publish=drop
                 mqtt.copy-per-subscription-clients=*
                 """);
         assertThat(err.toString()).contains("line 1: pid_file: ", "line 2: persistence: ", "mosquitto.db");

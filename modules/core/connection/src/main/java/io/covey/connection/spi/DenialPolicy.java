@@ -1,0 +1,17 @@
+package io.covey.connection.spi;
+
+/** What happens to the messages that the ACL denies. */
+public record DenialPolicy(Publish publish) {
+    /** Discards no acknowledged message. */
+    public static final DenialPolicy DEFAULT = new DenialPolicy(Publish.REJECT);
+
+    /** The response to a denied PUBLISH. */
+    public enum Publish {
+        /** MQTT 5.0 gets 0x87. MQTT 3 has no reason codes, so at QoS 1 and 2 its connection is closed. */
+        REJECT,
+        /** MQTT 5.0 gets 0x87, and MQTT 3 a positive acknowledgement. */
+        DROP,
+        /** The connection is closed, at any QoS and protocol version. */
+        DISCONNECT
+    }
+}
