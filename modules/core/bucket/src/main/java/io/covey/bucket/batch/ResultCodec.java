@@ -36,6 +36,7 @@ public final class ResultCodec {
     private static final int WITH_PARKED = 2;
     private static final int PREPARED = 4;
     private static final int WITH_USER = 8;
+    private static final int WITHHOLDS = 16;
 
     private ResultCodec() {}
 
@@ -60,6 +61,7 @@ public final class ResultCodec {
             case SUBSCRIPTIONS_CHANGED -> writeSubscriptionsChanged(out, (Result.SubscriptionsChanged) result);
             case APPENDED -> writeAppended(out, (Result.Appended) result);
             case DISPATCHED -> writeDispatched(out, (Result.Dispatched) result);
+            case WITHHELD -> writeWithheld(out, (Result.Withheld) result);
             case QOS2_RECEIVED -> writeQos2Received(out, (Result.Qos2Received) result);
             case MESSAGE_ID_CLAIMED -> writeMessageId(out, (Result.MessageIdClaimed) result);
             case QOS2_RELEASED -> writeQos2Released(out, (Result.Qos2Released) result);
@@ -131,6 +133,9 @@ public final class ResultCodec {
             case SUBSCRIPTIONS_CHANGED -> new Result.SubscriptionsChanged(ListCodec.read(in, ByteReader::bool));
             case APPENDED -> readAppended(in);
             case DISPATCHED -> readDispatched(in);
+            case WITHHELD ->
+                new Result.Withheld(
+                        ListCodec.read(in, ByteReader::varLong), in.varInt(), in.bool(), in.bool(), readDispatched(in));
             case QOS2_RECEIVED -> new Result.Qos2Received(in.varLong(), in.varLong(), in.bool());
             case MESSAGE_ID_CLAIMED -> new Result.MessageIdClaimed(in.varLong(), in.varLong(), in.bool(), in.string());
             case QOS2_RELEASED -> new Result.Qos2Released(in.bool(), in.varLong(), in.varLong());
@@ -269,7 +274,13 @@ public final class ResultCodec {
         return out;
     }
 
-    private static Result readDispatched(ByteReader in) {
+    private static ByteWriter writeWithheld(ByteWriter out, Result.Withheld withheld) {
+        ListCodec.write(withheld.kept(), ByteWriter::varLong, out);
+        out.varInt(withheld.messages()).bool(withheld.restarted()).bool(withheld.paused());
+        return writeDispatched(out, withheld.dispatched());
+    }
+
+    private static Result.Dispatched readDispatched(ByteReader in) {
         return new Result.Dispatched(
                 ListCodec.read(in, ResultCodec::readEntry),
                 in.varLong(),
@@ -454,7 +465,9 @@ public final class ResultCodec {
 
     private static ByteWriter writeOpened(ByteWriter out, Result.SessionOpened opened) {
         out.varLong(opened.epoch()).varLong(opened.incarnation());
-        out.u8((opened.sessionPresent() ? SESSION_PRESENT : 0) | (opened.parkedBelow() != 0 ? WITH_PARKED : 0));
+        out.u8((opened.sessionPresent() ? SESSION_PRESENT : 0)
+                | (opened.parkedBelow() != 0 ? WITH_PARKED : 0)
+                | (opened.withholds() ? WITHHOLDS : 0));
         ListCodec.write(opened.predecessors(), (writer, predecessor) -> predecessor.write(writer), out);
         ListCodec.write(opened.entries(), ResultCodec::writeEntry, out);
         out.varLong(opened.nextSequence());
@@ -478,7 +491,8 @@ public final class ResultCodec {
                 ListCodec.read(in, ResultCodec::readReceipt),
                 ListCodec.read(in, Subscription::read),
                 ListCodec.read(in, ResultCodec::readProgress),
-                (flags & WITH_PARKED) == 0 ? 0 : in.varLong());
+                (flags & WITH_PARKED) == 0 ? 0 : in.varLong(),
+                (flags & WITHHOLDS) != 0);
     }
 
     private static void writeProgress(ByteWriter out, Result.ShareProgress progress) {

@@ -86,6 +86,7 @@ public final class SessionMaintenance {
         return session.owner() == null
                 && session.expirySeconds() > expirySecondsMax
                 && !session.isSinkQueue()
+                && session.kind() != SessionKind.WITHHELD
                 && !memoryAccount.protectsDeadLetters(session.kind());
     }
 
