@@ -24,7 +24,9 @@ class ReleasedKeysTest {
             "mqtt.queue.transient-bytes",
             "0",
             "access.refused-publish",
-            "reject");
+            "reject",
+            "validations.*.mqtt3-action",
+            "dead-letter");
 
     @ParameterizedTest
     @CsvFileSource(resources = "/released-keys.tsv", delimiter = '\t', quoteCharacter = '\'')

@@ -15,6 +15,7 @@ import io.covey.config.SourceKeys;
 import io.covey.config.StorageKeys;
 import io.covey.config.TargetKeys;
 import io.covey.config.TenantKeys;
+import io.covey.config.ValidationKeys;
 import io.covey.server.management.ClientRestrictions;
 import java.util.List;
 import java.util.function.Predicate;
@@ -85,6 +86,10 @@ public final class UpgradeNotes {
                             .flatMap(name -> configuration.get(BridgeKeys.TOPICS.named(name)).stream())
                             .anyMatch(RULE_WITH_QOS.asPredicate().negate()),
                     "a bridge rule without a QoS now forwards each message with its own QoS, and queues it during an outage; to keep QoS 0, write it in the rule, as in 'sensors/# out 0'"),
+            new Note(
+                    configuration -> configuration.names(ValidationKeys.SECTION).stream()
+                            .anyMatch(name -> !configuration.isSet(ValidationKeys.MQTT3_ACTION.named(name))),
+                    "validations now keep invalid MQTT 3 messages as dead letters, and disconnect their publishers when those are full; to discard them, set validations.NAME.mqtt3-action=drop"),
             new Note(
                     UpgradeNotes::losesLocalTrust,
                     "management.trust-local now defaults to auto, so local requests need credentials here; run covey as the node's user or root, give scripts a token from `covey tokens create`, and sign in with `covey dashboard`"),

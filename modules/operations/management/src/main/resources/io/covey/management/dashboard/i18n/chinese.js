@@ -1497,6 +1497,8 @@ const messages = {
   'audit.postSinksNameResume': '恢复数据集成 {subject}。',
   'audit.postSinksNameTest': '测试数据集成 {subject} 的连接。',
   'audit.postSinksNameSkip': '跳过数据集成 {subject} 的一行。',
+  'audit.deleteValidationsNameDeadLetters': '删除校验 {subject} 的死信。',
+  'audit.postValidationsNameDeadLettersReplay': '重放校验 {subject} 的死信。',
   'audit.deleteSourcesNameDeadLetters': '删除数据源 {subject} 的死信。',
   'audit.postSourcesNameDeadLettersReplay': '重放数据源 {subject} 的死信。',
   'audit.postSourcesNamePause': '暂停数据源 {subject}。',

@@ -1498,6 +1498,8 @@ const messages = {
   'audit.postSinksNameResume': 'Resumes the sink {subject}.',
   'audit.postSinksNameTest': 'Tests the connection of the sink {subject}.',
   'audit.postSinksNameSkip': 'Skips a row of the sink {subject}.',
+  'audit.deleteValidationsNameDeadLetters': 'Deletes the dead letters of the validation {subject}.',
+  'audit.postValidationsNameDeadLettersReplay': 'Replays the dead letters of the validation {subject}.',
   'audit.deleteSourcesNameDeadLetters': 'Deletes the dead letters of the source {subject}.',
   'audit.postSourcesNameDeadLettersReplay': 'Replays the dead letters of the source {subject}.',
   'audit.postSourcesNamePause': 'Pauses the source {subject}.',
