@@ -65,7 +65,12 @@ final class NodeFindings {
         }
         long partitions = Objects.requireNonNullElse(node.counts().partitionsMoving(), 0L);
         if (partitions > 0) {
-            found.add(finding(FindingKind.UNDER_REPLICATED, "owns " + partitions + (partitions == 1 ? " under-replicated partition" : " under-replicated partitions"))
+            found.add(finding(
+                            FindingKind.UNDER_REPLICATED,
+                            "owns " + partitions
+                                    + (partitions == 1
+                                            ? " under-replicated partition"
+                                            : " under-replicated partitions"))
                     .withCount(partitions));
         }
         Long clients = node.counts().clientsWithoutTenant();

@@ -31,7 +31,10 @@ import picocli.CommandLine.Spec;
  * {@code covey health}: queries a node's health endpoint, for container images without an HTTP client. The exit status
  * is 0 if the node is healthy, and 1 if it is unhealthy or unreachable.
  */
-@Command(name = "health", description = "Checks whether a running node is ready or live; `covey status` shows the health findings. Exit status 0: yes; 1: no.")
+@Command(
+        name = "health",
+        description =
+                "Checks whether a running node is ready or live; `covey status` shows the health findings. Exit status 0: yes; 1: no.")
 public final class HealthCommand implements Callable<Integer> {
     private static final int TIMEOUT_MILLIS = 4_000;
 

@@ -38,7 +38,10 @@ final class HistoryFile {
                     InputStream in = new GZIPInputStream(raw)) {
                 store.merge(in.readAllBytes(), null, 0);
             } catch (IOException | IndexOutOfBoundsException | IllegalArgumentException unusable) {
-                LOG.warn("discarding the saved load history, which is not synced to disk; no message is affected; path={} reason={}", file, unusable.toString());
+                LOG.warn(
+                        "discarding the saved load history, which is not synced to disk; no message is affected; path={} reason={}",
+                        file,
+                        unusable.toString());
             }
         }
         isLoaded = true;

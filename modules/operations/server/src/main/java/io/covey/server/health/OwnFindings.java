@@ -225,7 +225,10 @@ public final class OwnFindings {
                     || FindingKind.DISK_SLOW.matches(finding);
             if (needsLine && now.add(finding.key()) && !logged.contains(finding.key())) {
                 LOG.warn(
-                        "{}; node={}{}. {}", finding.message(), finding.subject(), finding.cause().isEmpty() ? "" : " cause=" + finding.cause(),
+                        "{}; node={}{}. {}",
+                        finding.message(),
+                        finding.subject(),
+                        finding.cause().isEmpty() ? "" : " cause=" + finding.cause(),
                         finding.remedy());
             }
         }
