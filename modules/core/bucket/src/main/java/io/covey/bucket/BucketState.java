@@ -258,7 +258,6 @@ public final class BucketState {
             case UNSUBSCRIBE -> connections.unsubscribe((Command.Unsubscribe) command, nowMillis);
             case ENQUEUE_RETAINED -> queues.enqueue((Command.EnqueueRetained) command, nowMillis);
             case FETCH -> queues.fetch((Command.Fetch) command, nowMillis);
-            case WITHHOLD -> sessions.withheld().withhold((Command.Withhold) command, nowMillis);
             case RECEIVE_QOS2 -> connections.receive((Command.ReceiveQos2) command);
             case RELEASE_QOS2 -> connections.release((Command.ReleaseQos2) command);
             case ADVANCE_WATERMARK -> advanceWatermark((Command.AdvanceWatermark) command, nowMillis);

@@ -597,7 +597,6 @@ public final class Connection {
     public void tick(long nowMillis) {
         if (phase == ConnectionPhase.CONNECTED) {
             live().sequencer.tick(nowMillis);
-            live().deliveries.tick(nowMillis);
             if (gate.isHeldByBroker()) {
                 keepAlive.reset(nowMillis); // reading is paused, so silence does not mean that the client is dead
             }
@@ -737,8 +736,7 @@ public final class Connection {
             return KeepAlive.NONE;
         }
         long own = live == null ? KeepAlive.NONE : Math.min(live.sequencer.deadlineMillis(), live.validUntilMillis());
-        long withheld = live == null ? KeepAlive.NONE : live.deliveries.deadlineMillis();
-        return Math.min(keepAlive.deadlineMillis(), Math.min(own, withheld));
+        return Math.min(keepAlive.deadlineMillis(), own);
     }
 
     /** Returns a snapshot of the connection for the management API, or null before the session is open. */

@@ -184,16 +184,6 @@ public class RecordingEffects implements ConnectionEffects, PacketOutput, Publis
     }
 
     @Override
-    public boolean canWithhold() {
-        return true;
-    }
-
-    @Override
-    public void withhold(long checkedBelow, long[] denied, int heldMessages, long heldBytes, boolean recheck) {
-        throw new AssertionError("withholding needs a bucket");
-    }
-
-    @Override
     public void received(long sequence) {
         received.add(sequence);
     }

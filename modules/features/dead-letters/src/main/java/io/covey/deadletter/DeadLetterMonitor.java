@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies one budget rule to the dead letters of sinks, sources, bridges, groups and validations, which are never
- * evicted: a queue has its configured limit, or an equal share of an eighth of the space for queues. The owners report
- * their sizes here, and decide what happens to further failures. Thread-safe.
+ * Applies one budget rule to the dead letters of sinks, sources, bridges and groups, which are never evicted: a queue has
+ * its configured limit, or an equal share of an eighth of the space for queues. The owners report their sizes here, and
+ * decide what happens to further failures. Thread-safe.
  */
 public final class DeadLetterMonitor {
     private static final int SPACE_DIVISOR = 8;
@@ -32,8 +32,7 @@ public final class DeadLetterMonitor {
         SINKS,
         SOURCES,
         BRIDGES,
-        GROUPS,
-        VALIDATIONS;
+        GROUPS;
 
         private String section() {
             return name().toLowerCase(Locale.ROOT);
@@ -81,9 +80,7 @@ public final class DeadLetterMonitor {
                     bytes,
                     now.bytesMax,
                     owner.section(),
-                    owner == Owner.BRIDGES || owner == Owner.VALIDATIONS
-                            ? "storage.max-size"
-                            : now.queue + ".dead-letter-bytes");
+                    owner == Owner.BRIDGES ? "storage.max-size" : now.queue + ".dead-letter-bytes");
         }
         return now.isFull();
     }

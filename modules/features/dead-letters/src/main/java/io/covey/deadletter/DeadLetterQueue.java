@@ -1,7 +1,6 @@
 package io.covey.deadletter;
 
 import io.covey.broker.Node;
-import io.covey.broker.publish.InvalidMessage;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
@@ -106,11 +105,6 @@ public final class DeadLetterQueue {
         return describe().thenApply(queue -> queue == null ? 0L : queue.queue().messages());
     }
 
-    /** Returns the size of the dead letters, as it counts towards their limit. */
-    public CompletableFuture<Long> bytes() {
-        return describe().thenApply(queue -> queue == null ? 0L : queue.queue().bytes());
-    }
-
     /**
      * Returns a text that changes when dead letters are replayed, expire or leave the front of the queue, but not when
      * more arrive. Times cannot show that, because the dead letters of a bridge keep their publish times.
@@ -191,9 +185,7 @@ public final class DeadLetterQueue {
 
     /** Returns whether a replay numbers the letters by their times, as that of a sink does. */
     private boolean isReplayedByTime() {
-        return SessionKind.of(id) == SessionKind.SINK_QUEUE
-                && GroupDeclaration.groupOfDeadLetters(id) == null
-                && !InvalidMessage.isQueue(id);
+        return SessionKind.of(id) == SessionKind.SINK_QUEUE && GroupDeclaration.groupOfDeadLetters(id) == null;
     }
 
     private long purged(Result.SessionDescription before, Result.@Nullable SessionDescription after) {

@@ -17,6 +17,7 @@ final class GroupReplay extends SinkQueueReplay {
 
     private static final int RECEIVE_MAXIMUM = 256;
     private static final long STEP_BYTES_MAX = 1 << 20;
+    private static final int FETCH_MICROS = 1_000_000;
 
     private final String filter;
     private final ArrayDeque<Message> letters = new ArrayDeque<>();
@@ -78,6 +79,16 @@ final class GroupReplay extends SinkQueueReplay {
             }
         }
         return count;
+    }
+
+    /** The notification of letters that were loaded from disk may be lost. */
+    private void fetchLater() {
+        var unused = port.loop().schedule(FETCH_MICROS, () -> {
+            if (!result().isDone()) {
+                reader().fetch();
+                fetchLater();
+            }
+        });
     }
 
     private void appended(Result result) {

@@ -12,8 +12,6 @@ import org.jspecify.annotations.Nullable;
 /** A replay that reads its letters from a sink queue. Confined to the event loop of its port. */
 public abstract class SinkQueueReplay extends DeadLetterReplay implements SinkQueueReader.Listener {
 
-    private static final int FETCH_MICROS = 1_000_000;
-
     protected final SinkPort port;
 
     private final String queueId;
@@ -60,16 +58,6 @@ public abstract class SinkQueueReplay extends DeadLetterReplay implements SinkQu
     /** Returns the reader, which exists after {@link #open}. */
     protected final SinkQueueReader reader() {
         return Objects.requireNonNull(reader);
-    }
-
-    /** Polls the opened queue, because the notification of letters that were loaded from disk may be lost. */
-    protected final void fetchLater() {
-        var unused = port.loop().schedule(FETCH_MICROS, () -> {
-            if (!result().isDone()) {
-                reader().fetch();
-                fetchLater();
-            }
-        });
     }
 
     /** Compares the replay with a listing of its queue, which reveals a lost hint and a takeover. */

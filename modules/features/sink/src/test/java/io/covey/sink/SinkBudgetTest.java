@@ -39,18 +39,17 @@ class SinkBudgetTest {
 
     @Test
     void allDeadLettersWithoutALimitShareOneBudget() {
-        DeadLetterMonitor monitor = new DeadLetterMonitor(() -> 3_200);
+        DeadLetterMonitor monitor = new DeadLetterMonitor(() -> 2_400);
         monitor.configure(DeadLetterMonitor.Owner.SINKS, Map.of("a", 0L));
-        assertThat(monitor.measure(DeadLetterMonitor.Owner.SINKS, "a", 399)).isFalse();
+        assertThat(monitor.measure(DeadLetterMonitor.Owner.SINKS, "a", 299)).isFalse();
         monitor.configure(DeadLetterMonitor.Owner.SOURCES, Map.of("a", 0L));
         monitor.configure(DeadLetterMonitor.Owner.BRIDGES, Map.of("a", 0L));
-        monitor.configure(DeadLetterMonitor.Owner.VALIDATIONS, Map.of("a", 0L));
         monitor.configure(DeadLetterMonitor.Owner.GROUPS, Map.of("a", 100L));
 
         for (DeadLetterMonitor.Owner owner : DeadLetterMonitor.Owner.values()) {
             assertThat(monitor.measure(owner, "a", 99)).isFalse();
             assertThat(monitor.measure(owner, "a", 100)).isTrue();
         }
-        assertThat(monitor.usage()).hasSize(5).startsWith(new DeadLetterMonitor.Usage("bridges.a", 100, 100));
+        assertThat(monitor.usage()).hasSize(4).startsWith(new DeadLetterMonitor.Usage("bridges.a", 100, 100));
     }
 }

@@ -84,11 +84,7 @@ final class ShardValidator implements MessageValidator {
             if (validation.isEnforced()) {
                 return failure.reason().isRetryable()
                         ? Violation.retryable(detail)
-                        : new Violation(
-                                ReasonCode.PAYLOAD_FORMAT_INVALID,
-                                detail,
-                                validation.disconnectsV3,
-                                validations.deadLettersOf(validation));
+                        : new Violation(ReasonCode.PAYLOAD_FORMAT_INVALID, detail, validation.disconnectsV3);
             }
         }
         return null;

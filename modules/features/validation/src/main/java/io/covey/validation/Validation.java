@@ -30,7 +30,6 @@ final class Validation {
     final List<String> topicFilters;
     final String mode;
     final boolean disconnectsV3;
-    final boolean keepsDeadLetters;
     private final int payloadBytesMax;
     private final @Nullable PayloadSchema inline;
     private final @Nullable WatchedFile<PayloadSchema> file;
@@ -41,9 +40,8 @@ final class Validation {
     Validation(String name, Configuration configuration, FunctionTable functions) {
         this.name = name;
         mode = configuration.get(ValidationKeys.MODE.named(name));
-        String mqtt3Action = configuration.get(ValidationKeys.MQTT3_ACTION.named(name));
-        disconnectsV3 = mqtt3Action.equals("disconnect");
-        keepsDeadLetters = mqtt3Action.equals("dead-letter");
+        disconnectsV3 =
+                configuration.get(ValidationKeys.MQTT3_ACTION.named(name)).equals("disconnect");
         payloadBytesMax = configuration.get(ValidationKeys.MAX_PAYLOAD_SIZE.named(name));
         Key<List<String>> topics = ValidationKeys.TOPICS.named(name);
         topicFilters = topicFilters(configuration, topics);

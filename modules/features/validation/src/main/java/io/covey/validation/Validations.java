@@ -2,7 +2,6 @@ package io.covey.validation;
 
 import io.covey.broker.publish.MessageValidator;
 import io.covey.broker.publish.SinkInput;
-import io.covey.broker.publish.Violation;
 import io.covey.config.Configuration;
 import io.covey.config.ValidationKeys;
 import io.covey.observability.Meters;
@@ -13,8 +12,6 @@ import io.covey.rules.expression.FunctionTable;
 import io.covey.rules.expression.RuleInput;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
@@ -28,7 +25,6 @@ public final class Validations {
     private final String node;
     private final Meters meters;
     private final LongUnaryOperator wallMillis;
-    private final Set<String> withFullDeadLetters = ConcurrentHashMap.newKeySet();
     private volatile List<ValidationMonitor> active = List.of();
 
     /**
@@ -115,30 +111,6 @@ public final class Validations {
     public void poll() {
         active.forEach(monitor -> monitor.backoff.tick());
         active.forEach(monitor -> monitor.validation.refresh());
-    }
-
-    /** Returns the names of the validations that keep invalid MQTT 3 messages as dead letters. */
-    public List<String> withDeadLetters() {
-        return active.stream()
-                .map(monitor -> monitor.validation)
-                .filter(validation -> validation.keepsDeadLetters && validation.isEnforced())
-                .map(validation -> validation.name)
-                .toList();
-    }
-
-    /** Sets whether a validation's dead letters are at their limit. Its MQTT 3 publishers are then disconnected. */
-    public void setDeadLettersFull(String validation, boolean full) {
-        if (full) {
-            withFullDeadLetters.add(validation);
-        } else {
-            withFullDeadLetters.remove(validation);
-        }
-    }
-
-    Violation.@Nullable DeadLetters deadLettersOf(Validation validation) {
-        return validation.keepsDeadLetters
-                ? new Violation.DeadLetters(validation.name, withFullDeadLetters.contains(validation.name))
-                : null;
     }
 
     /** Returns a validator for one shard, which follows all later changes. */

@@ -24,9 +24,7 @@ class ReleasedKeysTest {
             "mqtt.queue.transient-bytes",
             "0",
             "access.refused-publish",
-            "reject",
-            "validations.*.mqtt3-action",
-            "dead-letter");
+            "reject");
 
     @ParameterizedTest
     @CsvFileSource(resources = "/released-keys.tsv", delimiter = '\t', quoteCharacter = '\'')

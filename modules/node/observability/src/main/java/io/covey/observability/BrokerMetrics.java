@@ -516,7 +516,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     /**
      * Logs an ACL denial, at most once a minute per client and action.
      *
-     * @param action publish, subscribe or receive
+     * @param action publish or subscribe
      * @param topic the topic or Topic Filter
      * @param rule the rule that denied the action, or the empty string if no rule matched
      */

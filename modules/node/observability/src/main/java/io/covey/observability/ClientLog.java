@@ -80,13 +80,10 @@ final class ClientLog {
         String user = client.userName() == null
                 ? ""
                 : " user=" + quoted(Redaction.userName(client.userName(), userNameHidden));
-        String denial = action.equals("receive")
-                ? "the ACL denied a delivery, which is withheld"
-                : "the ACL denied a " + action;
         log.log(
                 who,
-                denial,
-                denial + "; clientId=" + quoted(client.clientId()) + user + " address="
+                "the ACL denied a " + action,
+                "the ACL denied a " + action + "; clientId=" + quoted(client.clientId()) + user + " address="
                         + client.address() + " topic=" + quoted(topic) + " rule="
                         + (rule.isEmpty() ? "none" : printable(rule)),
                 now);

@@ -7,7 +7,6 @@ import io.covey.protocol.QoS;
 import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.TopicFilters;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +32,6 @@ final class RulePermissions implements Permissions {
     /** Null while the client is unrestricted. */
     private @Nullable ClientRules own;
 
-    private long revision;
     private String published = "";
     private int publishedAs;
     private String received = "";
@@ -87,7 +85,7 @@ final class RulePermissions implements Permissions {
 
     /**
      * Returns whether no rule applies to the client any more, so that it is about to be disconnected. It keeps its
-     * permissions until then, because denying it everything could drop its queued messages.
+     * permissions until then, because denying it everything would drop its queued messages.
      */
     private boolean awaitsDisconnect(Rules now) {
         return isWithoutRules(now) && fallback.apply(client) == Fallback.DISCONNECTED;
@@ -101,7 +99,6 @@ final class RulePermissions implements Permissions {
         Rules now = source.get();
         if (now != rules && !awaitsDisconnect(now)) {
             rules = now;
-            revision++;
             own = select(now);
             publishedAs = -Math.abs(publishedAs); // matches no operation, and a preview can still read it
             received = "";
@@ -159,17 +156,6 @@ final class RulePermissions implements Permissions {
             received = kept(topic);
         }
         return allowed;
-    }
-
-    @Override
-    public long revision() {
-        own();
-        return revision;
-    }
-
-    @Override
-    public void reportWithheld(String topic) {
-        denials.refused(client, "receive", topic, Objects.requireNonNullElse(whyNotReceive(topic), ""));
     }
 
     @Override

@@ -22,7 +22,6 @@ public final class DeadLettersApi {
     public static final DeadLetterEndpoints OF_BRIDGES = declare("bridge", "Bridges");
 
     public static final DeadLetterEndpoints OF_GROUPS = declare("group", "Groups");
-    public static final DeadLetterEndpoints OF_VALIDATIONS = declare("validation", "Validations");
 
     private DeadLettersApi() {}
 
@@ -62,10 +61,7 @@ public final class DeadLettersApi {
                         .build(PurgeRequest.class, Purged.class),
                 Endpoint.post(path + "/replay")
                         .id("post" + id + "Replay")
-                        .summary(
-                                owner.equals("validation")
-                                        ? "Validate and publish the dead letters of a validation again"
-                                        : "Append the dead letters of a " + owner + " to its queues again")
+                        .summary("Append the dead letters of a " + owner + " to its queues again")
                         .description("One request replays for about 8 seconds. If remaining is above 0, repeat it"
                                 + " with that number as limit. A failure has status 503, with replayed and remaining"
                                 + " beside error.")

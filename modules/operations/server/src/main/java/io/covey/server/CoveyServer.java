@@ -21,7 +21,6 @@ import io.covey.server.health.OwnFindings;
 import io.covey.server.health.ReadinessProbe;
 import io.covey.server.integration.ManagedBridges;
 import io.covey.server.integration.NodeBridges;
-import io.covey.server.integration.ValidationBudget;
 import io.covey.server.reload.CertificateWatch;
 import io.covey.server.reload.NextStartCheck;
 import io.covey.server.reload.Reload;
@@ -179,9 +178,6 @@ final class CoveyServer {
         watchRevocations(chain);
         watchTenants();
         watchGroups();
-        ValidationBudget budget =
-                new ValidationBudget(node.validations, node.sinks.deadLetters(), node.running::serving);
-        node.managementVertx.setPeriodic(Validations.POLL_MILLIS, timer -> budget.poll());
         node.managementVertx.setPeriodic(
                 Validations.POLL_MILLIS,
                 timer -> node.managementVertx.executeBlocking(Executors.callable(node.validations::poll)));

@@ -15,7 +15,6 @@ import io.covey.config.SourceKeys;
 import io.covey.config.StorageKeys;
 import io.covey.config.TargetKeys;
 import io.covey.config.TenantKeys;
-import io.covey.config.ValidationKeys;
 import io.covey.server.management.ClientRestrictions;
 import java.util.List;
 import java.util.function.Predicate;
@@ -56,13 +55,10 @@ public final class UpgradeNotes {
                     configuration -> !hasNodeWideRules(configuration)
                             && !configuration.get(AccessKeys.OPEN_EVENTS)
                             && !configuration.isSet(AccessKeys.OPEN_EVENTS),
-                    "access.open-events now defaults to false here; a client that reads client events or delivery receipts needs a rule for $events/# before it reconnects, or its queued events can be dropped; access.open-events=true helps only while no role or rule exists"),
+                    "access.open-events now defaults to false here; a client that reads client events or delivery receipts needs a rule for $events/# before it reconnects, or its queued events are dropped; access.open-events=true helps only while no role or rule exists"),
             new Note(
                     configuration -> mayHaveRules(configuration) && !configuration.isSet(AccessKeys.REFUSED_PUBLISH),
                     "access.refused-publish now defaults to reject, so a denied MQTT 3 publish at QoS 1 or 2 closes its connection; if clients rely on the acknowledgement, set access.refused-publish=drop"),
-            new Note(
-                    configuration -> mayHaveRules(configuration) && !configuration.isSet(AccessKeys.DENIED_DELIVERY),
-                    "persistent sessions now keep the queued messages that the ACL denies; if the ACL filters broad subscriptions on purpose, narrow them or set access.denied-delivery=drop"),
             new Note(
                     UpgradeNotes::mayHaveRules,
                     "with any ACL rule or role, a $share group admits only the user of its first member and that user's roles; other workers, and those of a declared group, need the rule 'allow user WORKER subscribe $share/NAME/#'"),
@@ -86,10 +82,6 @@ public final class UpgradeNotes {
                             .flatMap(name -> configuration.get(BridgeKeys.TOPICS.named(name)).stream())
                             .anyMatch(RULE_WITH_QOS.asPredicate().negate()),
                     "a bridge rule without a QoS now forwards each message with its own QoS, and queues it during an outage; to keep QoS 0, write it in the rule, as in 'sensors/# out 0'"),
-            new Note(
-                    configuration -> configuration.names(ValidationKeys.SECTION).stream()
-                            .anyMatch(name -> !configuration.isSet(ValidationKeys.MQTT3_ACTION.named(name))),
-                    "validations now keep invalid MQTT 3 messages as dead letters, and disconnect their publishers when those are full; to discard them, set validations.NAME.mqtt3-action=drop"),
             new Note(
                     UpgradeNotes::losesLocalTrust,
                     "management.trust-local now defaults to auto, so local requests need credentials here; run covey as the node's user or root, give scripts a token from `covey tokens create`, and sign in with `covey dashboard`"),

@@ -80,11 +80,6 @@ class MessageValidationTest {
                 "validations.poison.condition=hang_on_poison(payload)",
                 "validations.small.topics=small/#",
                 "validations.small.schema={\"maximum\":9}",
-                "validations.kept.topics=kept",
-                "validations.kept.condition=payload = clientid",
-                "validations.lossy.topics=lossy",
-                "validations.lossy.schema=true",
-                "validations.lossy.mqtt3-action=drop",
                 "validations.strict.topics=strict",
                 "validations.strict.schema=true",
                 "validations.strict.mqtt3-action=disconnect",
@@ -177,7 +172,7 @@ class MessageValidationTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
-    void anMqtt3ClientIsAcknowledgedOrDisconnected(int qos) throws Exception {
+    void anMqtt3ClientLosesItsMessageOrItsConnection(int qos) throws Exception {
         try (Client client = new Client(V3_1_1, "old" + qos)) {
             client.send(publish(qos, 1, "small/old", "10"));
             if (qos == 1) {
@@ -190,42 +185,6 @@ class MessageValidationTest {
             assertThat(client.exchange(publish(1, 1, "small/next", "1"))).isInstanceOf(PubAck.class);
             assertThat(client.exchange(publish(qos, 2, "strict", "{"))).isNull();
             assertThat(node.await("/api/v1/retained", "small/next")).doesNotContain("small/old", "strict");
-        }
-    }
-
-    @Test
-    void anAcknowledgedInvalidMessageIsKeptOnceAndReplayedWhenItIsValid() throws Exception {
-        String letters = "validations/kept/dead-letters";
-        try (Client first = new Client(V3_1_1, "keeper")) {
-            first.send(publish(0, 0, "kept", "zero"));
-            assertThat(first.exchange(publish(1, 1, "lossy", "{"))).isInstanceOf(PubAck.class);
-            assertThat(first.exchange(publish(1, 1, "kept", "one"))).isInstanceOf(PubAck.class);
-            assertThat(first.exchange(publish(2, 2, "kept", "two"))).isInstanceOf(PubRec.class);
-        }
-        try (Client again = new Client(V3_1_1, "keeper");
-                Client subscriber = new Client(V5, "kept-reader")) {
-            assertThat(again.exchange(publish(2, 2, "kept", "two"))).isInstanceOf(PubRec.class);
-            subscriber.exchange(new Subscribe(
-                    1, Properties.EMPTY, List.of(new SubscriptionRequest("kept", QoS.AT_LEAST_ONCE, false, true, 0))));
-            assertThat(node.api("GET", "validations/lossy/dead-letters", "").getLong("total"))
-                    .isZero();
-            JsonObject listed = node.api("GET", letters, "");
-            assertThat(listed.getLong("total")).isEqualTo(2);
-            assertThat(listed.encode()).contains("keeper", "\"one\"", "\"two\"", "validation kept: ");
-
-            assertThat(node.api("POST", letters + "/replay", "").getLong("failed"))
-                    .isEqualTo(2);
-            node.api("PATCH", "configuration", JsonObject.of("validations.kept.condition", "clientid = 'keeper'"));
-            JsonObject replayed = node.api("POST", letters + "/replay", "");
-
-            assertThat(replayed.getLong("replayed")).isEqualTo(2);
-            assertThat(replayed.getLong("failed")).isZero();
-            for (String payload : List.of("one", "two")) {
-                Publish received = (Publish) subscriber.receive();
-                assertThat(received.payload()).asString(UTF_8).isEqualTo(payload);
-                assertThat(received.retain()).isFalse();
-            }
-            assertThat(node.api("GET", letters, "").getLong("total")).isZero();
         }
     }
 

@@ -36,8 +36,6 @@ auth.password-file=p & cluster.format-version=14 | cluster.format-version=auto |
 bridges.b.topics=a/# in 1; b | bridges.b.topics=a/# in 1; b out 0 | rule without a QoS
 bridges.b.topics=a in "" x/ | bridges.b.topics=a "" 2 x/ | rule without a QoS
 access.rules=allow all | access.refused-publish=drop | access.refused-publish now
-access.rules=allow all | access.denied-delivery=drop | keep the queued messages
-validations.v.topics=a | validations.v.mqtt3-action=drop | invalid MQTT 3 messages
 tenancy.attribute=site | tenancy.required=true | tenancy.required now
 auth.jwt.key-file=k | auth.jwt.require-expiry=true | the claim exp
 auth.jwt.key-file=k | auth.jwt.allow-superuser=false | is_superuser

@@ -197,9 +197,6 @@ class ManagementApiTest {
                 200 DELETE /configuration?key=sources.copy
                 200 POST /sources/copy/dead-letters/replay
                 200 DELETE /sources/copy/dead-letters
-                200 GET /validations/none/dead-letters
-                200 POST /validations/none/dead-letters/replay
-                200 DELETE /validations/none/dead-letters
                 404 GET /sources/none
                 404 GET /tenants/none
                 409 DELETE /tenants/copy

@@ -4,9 +4,12 @@ import io.covey.broker.publish.SinkInput;
 import io.covey.broker.tenant.Remainder;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
+import io.covey.protocol.Identity;
+import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
+import io.covey.protocol.topic.SparkplugMetrics;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +29,10 @@ record DeferredMessage(String publisher, SinkInput input, @Nullable Remainder re
         if (remainder != null) {
             remainder.write(out.string(WITH_REMAINDER));
         }
-        input.write(out.string(publisher));
+        input.message().write(out.string(publisher));
+        out.string(input.clientId()).string(input.identity().encode()).string(input.peerAddress());
+        ListCodec.write(input.republishedBy(), ByteWriter::string, out);
+        input.sparkplugMetrics().writeUsedBy(input.message().payload(), out);
         return new Message(
                 input.message().topic(),
                 out.toByteArray(),
@@ -41,6 +47,15 @@ record DeferredMessage(String publisher, SinkInput input, @Nullable Remainder re
         ByteReader in = new ByteReader(entry.payload());
         String first = in.string();
         Remainder remainder = first.equals(WITH_REMAINDER) ? Remainder.read(in) : null;
-        return new DeferredMessage(remainder == null ? first : in.string(), SinkInput.read(in), remainder);
+        return new DeferredMessage(
+                remainder == null ? first : in.string(),
+                new SinkInput(
+                        Message.read(in),
+                        in.string(),
+                        Identity.decode(in.string()),
+                        in.string(),
+                        ListCodec.read(in, ByteReader::string),
+                        SparkplugMetrics.read(in)),
+                remainder);
     }
 }

@@ -6,7 +6,6 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionSelection;
-import io.covey.bucket.model.SessionKind;
 import io.covey.protocol.Utf8;
 import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.TopicFilters;
@@ -99,19 +98,11 @@ final class SessionAdoption {
     }
 
     private void moved(Result.SessionDescription old, QueueMove.Outcome outcome) {
-        if (!outcome.failure().isEmpty()) {
+        if (outcome.failure().isEmpty()) {
+            describe(from, now -> delete(old, now));
+        } else {
             done.accept(outcome.failure());
-            return;
         }
-        String store = SessionKind.withheldFrom(from);
-        send(store, new Command.DescribeSession(store), result -> {
-            Result.SessionDescription withheld = ((Result.SessionDescribed) result).session();
-            if (withheld != null && withheld.queue().messages() > 0) {
-                done.accept("it has withheld messages; move or purge the queue " + store + ", and retry");
-            } else {
-                describe(from, now -> delete(old, now));
-            }
-        });
     }
 
     private void delete(Result.SessionDescription old, Result.SessionDescription now) {

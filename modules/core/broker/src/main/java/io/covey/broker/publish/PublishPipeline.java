@@ -34,7 +34,6 @@ import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.topic.SparkplugMetrics;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -48,7 +47,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PublishPipeline implements PublishHandler, PublicationOwner { // [MQTT-4.6.0-5..6]
     private static final Violation TENANT_QUOTA = Violation.retryable("the tenant has reached its quota");
-    private static final Violation DEAD_LETTERS_FULL = Violation.retryable("the dead letters of a validation are full");
     private static final Violation FOLLOWS_REJECTED = Violation.retryable("a quota has rejected an earlier message");
 
     /** Longer Topic Names are not cached, to keep idle connections small. The decoder has the same limit. */
@@ -161,8 +159,7 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
         }
         responses.expect(publication);
         queue.add(publication);
-        boolean isStored = publication.violation == null || responses.deadLettersOf(publication) != null;
-        if (packetId != 0 && publication.refused == null && isStored) {
+        if (packetId != 0 && publication.refused == null && publication.violation == null) {
             number(publication);
         }
     }
@@ -428,10 +425,7 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
     @Override
     public void dequeue(Publication publication) {
         queue.removeFirst();
-        Violation.DeadLetters deadLetters = responses.deadLettersOf(publication);
-        if (deadLetters != null) {
-            storeDeadLetter(publication, deadLetters);
-        } else if (publication.isDelayed()) {
+        if (publication.isDelayed()) {
             storeDelayed(publication);
         } else if (publication.origin != null && publication.isAccepted()) {
             watermarks().dispatched(publication, shard.path.fanOut);
@@ -479,42 +473,6 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
         if (congested != null) {
             connection.pause(congested);
         }
-    }
-
-    /** Keeps an invalid MQTT 3 message before it is acknowledged, or else makes its publisher resend it. */
-    private void storeDeadLetter(Publication publication, Violation.DeadLetters deadLetters) {
-        if (deadLetters.full() || shard.status.isStorageFull()) {
-            rejectDeadLetter(publication);
-            return;
-        }
-        String queueId = InvalidMessage.queueOf(deadLetters.validation());
-        int partition = shard.lanes.partitionOfClient(queueId);
-        DeduplicationId origin = publication.origin;
-        if (origin != null) {
-            watermarks().sent(origin.number(), partition);
-        }
-        String reason = Objects.requireNonNull(publication.violation).detail();
-        Message letter = new InvalidMessage(reason, sinkInput(publication)).encode();
-        publication.addStep();
-        Lane lane = shard.lanes.lane(partition);
-        lane.submit(
-                new Command.AppendToSinks(List.of(new Command.AppendToSinks.Row(queueId, letter)), origin),
-                true,
-                result -> {
-                    if (((Result.SinksAppended) result).refused() != null) {
-                        rejectDeadLetter(publication);
-                    }
-                    publication.confirmed(null); // [durable before ack]
-                });
-        BackPressureSource congested = lane.congestion();
-        if (congested != null) {
-            connection.pause(congested);
-        }
-    }
-
-    private void rejectDeadLetter(Publication publication) {
-        publication.violation = DEAD_LETTERS_FULL;
-        awaitResendOf(DEAD_LETTERS_FULL);
     }
 
     private DeduplicationWatermarks watermarks() {

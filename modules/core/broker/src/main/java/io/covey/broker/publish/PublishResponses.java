@@ -14,7 +14,6 @@ import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.topic.Namespace;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Completes one connection's publishes: chooses the reason code, and acknowledges if the node still holds its lease
@@ -173,23 +172,13 @@ final class PublishResponses {
         session.drops().report(cause, wire.source(), session.clientId(), publication.message);
     }
 
-    /** Returns where an invalid message is kept because its publisher cannot learn of the rejection, or null. */
-    Violation.@Nullable DeadLetters deadLettersOf(Publication publication) {
-        Violation violation = publication.violation;
-        return violation == null
-                        || publication.message.qos() == QoS.AT_MOST_ONCE
-                        || session.name().version() == ProtocolVersion.V5
-                ? null
-                : violation.deadLetters();
-    }
-
     private void reject(Publication publication, Violation violation) {
         if (session.name().version() == ProtocolVersion.V5 || violation.disconnectsV3()) {
             connection.explainRejection(publication.token, violation.detail());
             connection.published(publication.token, violation.reason());
             return;
         }
-        if (publication.message.qos() != QoS.AT_MOST_ONCE && violation.deadLetters() == null) {
+        if (publication.message.qos() != QoS.AT_MOST_ONCE) {
             drop(publication, Cause.INVALID);
         }
         connection.published(publication.token, ReasonCode.SUCCESS); // MQTT 3 has no negative acknowledgement

@@ -1,10 +1,7 @@
 package io.covey.broker.publish;
 
 import io.covey.bucket.model.SelfTestClient;
-import io.covey.protocol.ByteReader;
-import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Identity;
-import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
 import io.covey.protocol.topic.SparkplugMetrics;
 import java.util.List;
@@ -46,25 +43,6 @@ public record SinkInput(
     /** Returns a client id as rules, events and responses show it: {@link #OPERATOR} for a client of the REST API. */
     public static String publicId(String clientId) {
         return SelfTestClient.matches(clientId) ? OPERATOR : clientId;
-    }
-
-    /** Writes this input as queues store it. */
-    public void write(ByteWriter out) {
-        message.write(out);
-        out.string(clientId).string(identity.encode()).string(peerAddress);
-        ListCodec.write(republishedBy, ByteWriter::string, out);
-        sparkplugMetrics.writeUsedBy(message.payload(), out);
-    }
-
-    /** Reads what {@link #write} wrote. */
-    public static SinkInput read(ByteReader in) {
-        return new SinkInput(
-                Message.read(in),
-                in.string(),
-                Identity.decode(in.string()),
-                in.string(),
-                ListCodec.read(in, ByteReader::string),
-                SparkplugMetrics.read(in));
     }
 
     /** Returns the input for another message of the same publisher. */

@@ -1,24 +1,15 @@
 package io.covey.broker.publish;
 
 import io.covey.protocol.ReasonCode;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Why {@link Admission} rejects a message. The rejection is permanent unless it {@link #isRetryable}.
  *
  * @param reason a reason code that PUBACK allows
  * @param detail a sentence for the operator, and the Reason String for the publisher
- * @param disconnectsV3 whether an MQTT 3 publisher is disconnected; otherwise its message is acknowledged
- * @param deadLetters where such an acknowledged message is kept, or null if it is dropped
+ * @param disconnectsV3 whether an MQTT 3 publisher is disconnected; otherwise its message is acknowledged and dropped
  */
-public record Violation(ReasonCode reason, String detail, boolean disconnectsV3, @Nullable DeadLetters deadLetters) {
-    /** The dead-letter queue of a validation, and whether it is at its limit. */
-    public record DeadLetters(String validation, boolean full) {}
-
-    public Violation(ReasonCode reason, String detail, boolean disconnectsV3) {
-        this(reason, detail, disconnectsV3, null);
-    }
-
+public record Violation(ReasonCode reason, String detail, boolean disconnectsV3) {
     public Violation(ReasonCode reason, String detail) {
         this(reason, detail, true);
     }

@@ -68,11 +68,6 @@ public final class ShardStatus {
         return state.serving();
     }
 
-    /** Returns whether the node rejects new messages, because its disk is full. */
-    public boolean isStorageFull() {
-        return state.storageFull();
-    }
-
     /** Returns whether the cluster has reached a format version. */
     public boolean hasFormat(int version) {
         return state.members().formatVersion() >= version;

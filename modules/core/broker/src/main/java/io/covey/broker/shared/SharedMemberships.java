@@ -65,6 +65,9 @@ public final class SharedMemberships {
                 join(subscription, completed(subscription.filter(), shares), false, withdrawIfForeign(subscription));
             }
         }
+        if (!shares.isEmpty()) {
+            requestTick(); // the client may have left the group of a withheld message
+        }
     }
 
     ConnectionLoans loans() {
@@ -84,7 +87,7 @@ public final class SharedMemberships {
         return due;
     }
 
-    /** Runs the connection's one timer. */
+    /** Runs the connection's one timer. It polls for withheld messages, because an ACL change is not announced. */
     void tick() {
         List<GroupConsumer> consumers = Objects.requireNonNull(due);
         due = null;
@@ -92,11 +95,13 @@ public final class SharedMemberships {
         if (client == null) {
             return;
         }
-        loans().ticks++;
+        if (loans().ticks++ == 0) {
+            client.whenWithheld(this::requestTick);
+        }
         pump(client);
         consumers.forEach(GroupConsumer::tick);
         loans().expire(client);
-        if (!loans().isEmpty()) {
+        if (client.isWithholding() || !loans().isEmpty()) {
             requestTick();
         }
     }
@@ -270,6 +275,7 @@ public final class SharedMemberships {
 
     private void pump(LentDeliveries client) {
         pumping = true;
+        client.sendWithheld(shard.clock.lastMillis());
         boolean wantsPlace = false;
         int served = 0;
         for (int i = 0; i < active.size(); i++) {

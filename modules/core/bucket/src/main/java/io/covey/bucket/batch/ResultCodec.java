@@ -36,7 +36,6 @@ public final class ResultCodec {
     private static final int WITH_PARKED = 2;
     private static final int PREPARED = 4;
     private static final int WITH_USER = 8;
-    private static final int WITHHOLDS = 16;
 
     private ResultCodec() {}
 
@@ -61,7 +60,6 @@ public final class ResultCodec {
             case SUBSCRIPTIONS_CHANGED -> writeSubscriptionsChanged(out, (Result.SubscriptionsChanged) result);
             case APPENDED -> writeAppended(out, (Result.Appended) result);
             case DISPATCHED -> writeDispatched(out, (Result.Dispatched) result);
-            case WITHHELD -> writeWithheld(out, (Result.Withheld) result);
             case QOS2_RECEIVED -> writeQos2Received(out, (Result.Qos2Received) result);
             case MESSAGE_ID_CLAIMED -> writeMessageId(out, (Result.MessageIdClaimed) result);
             case QOS2_RELEASED -> writeQos2Released(out, (Result.Qos2Released) result);
@@ -133,9 +131,6 @@ public final class ResultCodec {
             case SUBSCRIPTIONS_CHANGED -> new Result.SubscriptionsChanged(ListCodec.read(in, ByteReader::bool));
             case APPENDED -> readAppended(in);
             case DISPATCHED -> readDispatched(in);
-            case WITHHELD ->
-                new Result.Withheld(
-                        ListCodec.read(in, ByteReader::varLong), in.varInt(), in.bool(), in.bool(), readDispatched(in));
             case QOS2_RECEIVED -> new Result.Qos2Received(in.varLong(), in.varLong(), in.bool());
             case MESSAGE_ID_CLAIMED -> new Result.MessageIdClaimed(in.varLong(), in.varLong(), in.bool(), in.string());
             case QOS2_RELEASED -> new Result.Qos2Released(in.bool(), in.varLong(), in.varLong());
@@ -274,13 +269,7 @@ public final class ResultCodec {
         return out;
     }
 
-    private static ByteWriter writeWithheld(ByteWriter out, Result.Withheld withheld) {
-        ListCodec.write(withheld.kept(), ByteWriter::varLong, out);
-        out.varInt(withheld.messages()).bool(withheld.restarted()).bool(withheld.paused());
-        return writeDispatched(out, withheld.dispatched());
-    }
-
-    private static Result.Dispatched readDispatched(ByteReader in) {
+    private static Result readDispatched(ByteReader in) {
         return new Result.Dispatched(
                 ListCodec.read(in, ResultCodec::readEntry),
                 in.varLong(),
@@ -465,9 +454,7 @@ public final class ResultCodec {
 
     private static ByteWriter writeOpened(ByteWriter out, Result.SessionOpened opened) {
         out.varLong(opened.epoch()).varLong(opened.incarnation());
-        out.u8((opened.sessionPresent() ? SESSION_PRESENT : 0)
-                | (opened.parkedBelow() != 0 ? WITH_PARKED : 0)
-                | (opened.withholds() ? WITHHOLDS : 0));
+        out.u8((opened.sessionPresent() ? SESSION_PRESENT : 0) | (opened.parkedBelow() != 0 ? WITH_PARKED : 0));
         ListCodec.write(opened.predecessors(), (writer, predecessor) -> predecessor.write(writer), out);
         ListCodec.write(opened.entries(), ResultCodec::writeEntry, out);
         out.varLong(opened.nextSequence());
@@ -491,8 +478,7 @@ public final class ResultCodec {
                 ListCodec.read(in, ResultCodec::readReceipt),
                 ListCodec.read(in, Subscription::read),
                 ListCodec.read(in, ResultCodec::readProgress),
-                (flags & WITH_PARKED) == 0 ? 0 : in.varLong(),
-                (flags & WITHHOLDS) != 0);
+                (flags & WITH_PARKED) == 0 ? 0 : in.varLong());
     }
 
     private static void writeProgress(ByteWriter out, Result.ShareProgress progress) {

@@ -92,35 +92,8 @@ public sealed interface Result {
             List<PendingPubrel> received,
             List<Subscription> subscriptions,
             List<ShareProgress> shares,
-            long parkedBelow,
-            boolean withholds)
+            long parkedBelow)
             implements Result {
-        /** Creates the result for a session without withheld messages; see {@link Command.Withhold}. */
-        public SessionOpened(
-                long epoch,
-                long incarnation,
-                boolean sessionPresent,
-                List<SupersededConnection> predecessors,
-                List<QueueEntry> entries,
-                long nextSequence,
-                List<PendingPubrel> received,
-                List<Subscription> subscriptions,
-                List<ShareProgress> shares,
-                long parkedBelow) {
-            this(
-                    epoch,
-                    incarnation,
-                    sessionPresent,
-                    predecessors,
-                    entries,
-                    nextSequence,
-                    received,
-                    subscriptions,
-                    shares,
-                    parkedBelow,
-                    false);
-        }
-
         /** Creates the result for a session without Shared Subscriptions. */
         public SessionOpened(
                 long epoch,
@@ -373,22 +346,6 @@ public sealed interface Result {
         @Override
         public ResultType type() {
             return ResultType.DISPATCHED;
-        }
-    }
-
-    /**
-     * The result of {@link Command.Withhold}.
-     *
-     * @param kept the denied sequences that stay dispatched, because their messages may have to return to a group
-     * @param messages the number of withheld messages
-     * @param restarted whether the requested recheck has begun. All later entries are in their original order
-     * @param paused whether the session's queue waits for further {@link Command.Withhold} commands
-     */
-    record Withheld(List<Long> kept, int messages, boolean restarted, boolean paused, Dispatched dispatched)
-            implements Result {
-        @Override
-        public ResultType type() {
-            return ResultType.WITHHELD;
         }
     }
 

@@ -86,7 +86,6 @@ public final class SessionMaintenance {
         return session.owner() == null
                 && session.expirySeconds() > expirySecondsMax
                 && !session.isSinkQueue()
-                && session.kind() != SessionKind.WITHHELD
                 && !memoryAccount.protectsDeadLetters(session.kind());
     }
 

@@ -2,7 +2,6 @@ package io.covey.bucket.memory;
 
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.SelfTestClient;
-import io.covey.bucket.model.SessionKind;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,11 +37,6 @@ public final class DropRecorder {
     }
 
     public void record(DropReport drop) {
-        if (SessionKind.of(drop.receiver()) == SessionKind.WITHHELD) {
-            String client = SessionKind.receiverOf(drop.receiver());
-            record(new DropReport(client, drop.cause(), drop.limit(), drop.topic(), drop.count()));
-            return;
-        }
         if (events != null) {
             events.accept(drop);
         }

@@ -7,9 +7,9 @@ package io.covey.bucket.model;
 public final class Partitions {
     private Partitions() {}
 
-    /** Returns the partition of a client id, 0 to {@code count - 1}. It also stores the client's withheld messages. */
+    /** Returns the partition of a client id, 0 to {@code count - 1}. */
     public static int ofClient(String clientId, int count) {
-        return Math.floorMod(hash(SessionKind.receiverOf(clientId)), count);
+        return Math.floorMod(hash(clientId), count);
     }
 
     /** Returns the partition of a retained message's topic, 0 to {@code count - 1}. */

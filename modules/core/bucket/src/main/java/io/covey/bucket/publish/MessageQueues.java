@@ -141,8 +141,7 @@ public final class MessageQueues {
         for (int i = 0; refuses && i < matched.size(); i++) {
             DurableState durable = matched.get(i);
             long entryBytes = QueueEntry.queueBytes(message, durable.match().ids().length);
-            if (!(durable.queue().admits(entryBytes, limits)
-                            && sessions.withheld().admits(durable, entryBytes))
+            if (!durable.queue().admits(entryBytes, limits)
                     && memoryAccount.mayRejectFor(durable.queue().tenant())) {
                 return QuotaReason.QUEUE;
             }

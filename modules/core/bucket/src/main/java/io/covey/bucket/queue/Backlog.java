@@ -30,7 +30,6 @@ public final class Backlog {
     private static final int SPILLED = 1;
     private static final int PINNED = 2;
     private static final int RECEIPTS = 4;
-    private static final int WITHHOLDING = 8;
 
     private final MemoryAccount memoryAccount;
     private final SpillIndex spillIndex;
@@ -43,7 +42,6 @@ public final class Backlog {
     private long pinnedUntilMillis;
 
     private boolean holdsReceipts;
-    private @Nullable Withholding withholding;
 
     public Backlog(MemoryAccount memoryAccount, SpillIndex spillIndex) {
         this.memoryAccount = memoryAccount;
@@ -247,15 +245,6 @@ public final class Backlog {
         holdsReceipts = memoryAccount.exceedsQueueLimits() || (holdsReceipts && !queueIsEmpty);
     }
 
-    /** Returns the state of a session whose ACL denies some of its messages, or null. */
-    public @Nullable Withholding withholding() {
-        return withholding;
-    }
-
-    public void setWithholding(@Nullable Withholding state) {
-        withholding = state;
-    }
-
     public boolean isPinned(long nowMillis) {
         return nowMillis < pinnedUntilMillis;
     }
@@ -364,16 +353,9 @@ public final class Backlog {
         snapshot.out().varInt(head.size());
         head.forEach(snapshot::entry);
         boolean pinned = isPinned(snapshot.timeMillis());
-        snapshot.out()
-                .u8((spilled != null ? SPILLED : 0)
-                        | (pinned ? PINNED : 0)
-                        | (holdsReceipts ? RECEIPTS : 0)
-                        | (withholding != null ? WITHHOLDING : 0));
+        snapshot.out().u8((spilled != null ? SPILLED : 0) | (pinned ? PINNED : 0) | (holdsReceipts ? RECEIPTS : 0));
         if (pinned) {
             snapshot.out().varLong(pinnedUntilMillis);
-        }
-        if (withholding != null) {
-            withholding.write(snapshot.out());
         }
         if (spilled != null) {
             spilled.write(snapshot);
@@ -394,7 +376,6 @@ public final class Backlog {
         int flags = snapshot.hasSpilledQueues() ? snapshot.in().u8() : 0;
         holdsReceipts = (flags & RECEIPTS) != 0;
         pinnedUntilMillis = (flags & PINNED) == 0 ? 0 : snapshot.in().varLong();
-        withholding = (flags & WITHHOLDING) == 0 ? null : Withholding.read(snapshot.in());
         if ((flags & SPILLED) == 0) {
             return 0;
         }

@@ -230,11 +230,6 @@ public final class DeliveryQueue implements SpillableQueue {
      */
     public long addDispatched(QueuedMessage entry, SharedSubscriptionState share) {
         dispatchAll(share);
-        return dispatchAhead(entry);
-    }
-
-    /** Adds an entry ahead of the waiting ones, regardless of the window, and returns its sequence. */
-    long dispatchAhead(QueuedMessage entry) {
         charge(entry);
         trackSent(entry);
         return dispatched.add(entry);
@@ -262,10 +257,10 @@ public final class DeliveryQueue implements SpillableQueue {
     public long refillBytes(int window, long nextBytes, long averageBytes) {
         long bytesMax =
                 Math.min(dispatchedBytesMax(), memoryAccount.delivery().sessionBytesMax(dispatched.progressAtMillis()));
-        if (inWindow() > window / 2 || windowBytes() > bytesMax / 2 || !windowAdmits(nextBytes, window)) {
+        if (inFlight() > window / 2 || inFlightBytes() > bytesMax / 2 || !windowAdmits(nextBytes, window)) {
             return 0;
         }
-        return Math.max(1, Math.min(bytesMax - windowBytes(), averageBytes * (window - inWindow())));
+        return Math.max(1, Math.min(bytesMax - inFlightBytes(), averageBytes * (window - inFlight())));
     }
 
     /** Dispatches waiting entries until the window is full, dropping expired ones. */
@@ -304,7 +299,7 @@ public final class DeliveryQueue implements SpillableQueue {
         return memoryAccount.outcomes().delays(entry.held().message()) && !mayRejectReceipts(memoryAccount.limits());
     }
 
-    void dropExpired(QueuedMessage entry) {
+    private void dropExpired(QueuedMessage entry) {
         outcomes().record(entry, DropReport.Cause.MESSAGE_EXPIRED.reason(), false);
         drops().reportExpired(entry.held().message().withTracking(false));
         discard(entry);
@@ -323,19 +318,16 @@ public final class DeliveryQueue implements SpillableQueue {
     public DeliveryWait.@Nullable Cause waitCause(int window) {
         QueuedMessage next = waiting.first();
         // A load from disk waits until half of the window is free.
-        if (waiting.isEmpty() || inWindow() >= (next == null ? window / 2 + 1 : window)) {
+        if (waiting.isEmpty() || inFlight() >= (next == null ? window / 2 + 1 : window)) {
             return null;
         }
-        if (isPaused()) {
-            return DeliveryWait.Cause.WITHHELD;
-        }
         long nextBytes = next == null ? waiting.frontOnDisk().queueBytes() : next.queueBytes();
-        long neededBytes = windowBytes() + Math.max(nextBytes, next == null ? windowBytes() : 0);
-        if (inWindow() > 0 && neededBytes > dispatchedBytesMax()) {
+        long neededBytes = inFlightBytes() + Math.max(nextBytes, next == null ? inFlightBytes() : 0);
+        if (inFlight() > 0 && neededBytes > dispatchedBytesMax()) {
             return DeliveryWait.Cause.OWN_BYTES;
         }
         // The result is replicated, and only admits() makes the backups get the budget.
-        if (inWindow() > 0 && !memoryAccount.delivery().admits(neededBytes, dispatched.progressAtMillis())) {
+        if (inFlight() > 0 && !memoryAccount.delivery().admits(neededBytes, dispatched.progressAtMillis())) {
             return DeliveryWait.Cause.DELIVERY_BUDGET;
         }
         if (next != null) {
@@ -513,30 +505,10 @@ public final class DeliveryQueue implements SpillableQueue {
     }
 
     private boolean windowAdmits(long entryBytes, int window) {
-        return !isPaused() && hasWindowSpace(entryBytes, window);
-    }
-
-    private boolean isPaused() {
-        Withholding state = waiting.withholding();
-        return state != null && state.isPaused();
-    }
-
-    /** Returns the number of dispatched entries, except those that the connection holds back for the ACL. */
-    private int inWindow() {
-        Withholding state = waiting.withholding();
-        return state == null ? inFlight() : Math.max(0, inFlight() - state.heldMessages());
-    }
-
-    private long windowBytes() {
-        Withholding state = waiting.withholding();
-        return state == null ? inFlightBytes() : Math.max(0, inFlightBytes() - state.heldBytes());
-    }
-
-    boolean hasWindowSpace(long entryBytes, int window) {
-        long total = windowBytes() + entryBytes;
-        return inWindow() < window
+        long total = inFlightBytes() + entryBytes;
+        return inFlight() < window
                 && usedPacketIds() < DispatchedMessages.PACKET_IDS
-                && (inWindow() == 0
+                && (inFlight() == 0
                         || total <= dispatchedBytesMax()
                                 && memoryAccount.delivery().admits(total, dispatched.progressAtMillis()));
     }

@@ -212,7 +212,6 @@ public final class DurableState {
     boolean mayPark() {
         return session.kind() == SessionKind.CLIENT
                 && !session.isMoving()
-                && queue.backlog().withholding() == null
                 && queue.ownLimits().equals(QueueLimits.BUCKET_DEFAULTS)
                 && shares.isEmpty()
                 && withEntries(unsubscribed).isEmpty();

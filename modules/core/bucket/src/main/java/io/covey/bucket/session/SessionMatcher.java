@@ -31,10 +31,9 @@ public final class SessionMatcher {
                 && selection.matchesClientId(session.clientId());
     }
 
-    /** Hides a sink's queues and withheld messages unless they are named, so that a cleanup of sessions spares them. */
+    /** Hides a sink's queues unless they are named, so that a cleanup of abandoned sessions does not delete them. */
     private static boolean isVisible(SessionState session, String clientIds) {
         return session.kind() != SessionKind.LOOPBACK
-                && (session.kind() != SessionKind.WITHHELD || SessionKind.of(clientIds) == SessionKind.WITHHELD)
                 && (!session.isSinkQueue() || SessionKind.of(clientIds) == SessionKind.SINK_QUEUE);
     }
 

@@ -52,7 +52,6 @@ public final class SessionTable {
     private final SessionStore sessions;
     private final SessionSchedule schedule;
     private final AudienceMembership membership;
-    private final WithheldQueues withheld;
 
     /** The sessions whose client ids have the kind {@link SessionKind#SINK_QUEUE}. */
     private final Set<SessionState> reserved = new LinkedHashSet<>();
@@ -87,11 +86,6 @@ public final class SessionTable {
         this.predecessors = new SupersededConnections(memoryAccount);
 
         this.membership = new AudienceMembership(memoryAccount, index, sessions.audiences(), sessions);
-        this.withheld = new WithheldQueues(memoryAccount, this);
-    }
-
-    public WithheldQueues withheld() {
-        return withheld;
     }
 
     public Audiences audiences() {
@@ -199,8 +193,7 @@ public final class SessionTable {
                 durable == null ? List.of() : durable.receipts().list(),
                 durable == null ? List.of() : durable.subscriptions(),
                 durable == null ? List.of() : durable.progress(),
-                durable == null ? 0 : durable.queue().parkedBelow(),
-                durable != null && durable.queue().backlog().withholding() != null);
+                durable == null ? 0 : durable.queue().parkedBelow());
     }
 
     /**
@@ -249,22 +242,6 @@ public final class SessionTable {
         session.bindTo(prepare.user());
         session.setPrepared(true);
         put(session);
-        return Objects.requireNonNull(session.durable());
-    }
-
-    /** Adds the store of a client's withheld messages. No quota applies, because the messages only move. */
-    DurableState addWithheld(String clientId, long nowMillis) {
-        String id = SessionKind.withheldFrom(clientId);
-        SessionState present = sessions.wake(id); // a client's session from before the id was reserved
-        if (present != null) {
-            endEarlierConnection(present, true, nowMillis);
-        }
-        long epoch = ++lastEpoch;
-        SessionState session = create(id, epoch, true);
-        session.restoreConnection(epoch, epoch, null, 0);
-        session.restoreEnd(null, SessionState.EXPIRY_NEVER_SECONDS, Message.NEVER, nowMillis);
-        put(session);
-        update(session);
         return Objects.requireNonNull(session.durable());
     }
 
@@ -341,8 +318,7 @@ public final class SessionTable {
         predecessors.forget(
                 close.clientId()); // a connection reports its disconnect only after all older ones are closed
         DurableState durable = session.durable();
-        // Unsent messages may be older than withheld ones, which the next connection gets before those that wait.
-        if (durable != null && close.lastSentSequence() >= 0 && !session.isMoving() && !withheld.hasMessages(durable)) {
+        if (durable != null && close.lastSentSequence() >= 0 && !session.isMoving()) {
             durable.queue().requeueUnsent(close.lastSentSequence());
         }
         if (close.expirySeconds() >= 0) {
@@ -547,15 +523,11 @@ public final class SessionTable {
         }
         connections.remove(session);
         session.disconnect(nowMillis);
-        DurableState durable = session.durable();
-        if (durable != null) {
-            withheld.disconnected(durable, nowMillis);
-        }
         if (!publishWill) { // [MQTT-3.1.2-10]
             session.discardWill();
         }
         // [MQTT-4.1.0-2] [MQTT311-4.1.0-1]
-        if (durable == null || session.expirySeconds() == 0) { // [MQTT-3.1.2-23]
+        if (session.durable() == null || session.expirySeconds() == 0) { // [MQTT-3.1.2-23]
             end(session, DropReport.Cause.SESSION_CLOSED, nowMillis);
             return;
         }
@@ -611,10 +583,6 @@ public final class SessionTable {
         schedule.removeWill(session);
         DurableState durable = session.durable();
         if (durable != null) {
-            DurableState store = withheld.storeOf(durable);
-            if (store != null) {
-                end(store.session(), cause, nowMillis);
-            }
             membership.leave(durable);
             SharedMessageReturn.returnAll(durable, outbox);
             durable.queue()

@@ -67,11 +67,6 @@ final class ResultSamples extends Samples<Result> {
                         SUBSCRIPTIONS,
                         SHARES,
                         307));
-        add(
-                "withholds",
-                new Result.SessionOpened(
-                        301, 302, true, List.of(), List.of(), 303, List.of(), List.of(), List.of(), 0, true));
-        add(new Result.Withheld(List.of(301L), 302, true, false, new Result.Dispatched(List.of(), 303, 304)));
         add(new Result.ConnectedElsewhere(SHARD, 301, 302));
         add(new Result.SessionPrepared(true, false));
         add(new Result.SessionClosed(true));

@@ -11,7 +11,6 @@ import io.covey.connection.transport.ClientOutput;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
-import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.Subscription;
 import java.util.List;
@@ -26,9 +25,6 @@ final class DeliveryChecks {
     private List<String> resumedFilters = List.of();
     Permissions permissions;
 
-    /** Set once per message, so that a change between its checks cannot make both skip the ACL. */
-    private boolean withholds;
-
     DeliveryChecks(
             ConnectionEffects effects, ConnectionParameters parameters, ClientOutput output, Permissions permissions) {
         this.effects = effects;
@@ -37,39 +33,9 @@ final class DeliveryChecks {
         this.permissions = permissions;
     }
 
-    /** Returns whether a message of a persistent session's queue must wait until the ACL allows it. */
-    boolean mustWithhold(Delivery delivery, boolean dup, @Nullable LentDeliveries lent, long nowMillis) {
-        withholds = permissions != Permissions.ALL && permissions.denialPolicy().withholds() && effects.canWithhold();
-        if (!isWithheldIfDenied(delivery)) {
-            return isDeniedOfGroup(delivery, lent); // [MQTT-4.8.2-4]
-        }
-        return isDenied(delivery, lent) && (dup || !delivery.message().isExpired(nowMillis));
-    }
-
-    /** Returns whether the last call of {@link #mustWithhold} has applied the ACL to this message. */
-    boolean isWithheldIfDenied(Delivery delivery) {
-        // $SYS/# also matches client events, which most of its subscribers may never read.
-        String topic = delivery.message().topic();
-        return withholds
-                && delivery.qos() != QoS.AT_MOST_ONCE
-                && !(topic.startsWith("$")
-                        && topic.contains("$SYS/")
-                        && Namespace.local(topic).startsWith("$SYS/"));
-    }
-
-    private boolean isDenied(Delivery delivery, @Nullable LentDeliveries lent) {
-        return permissions != Permissions.ALL
-                && !permissions.mayReceive(delivery.message().topic())
-                && (lent == null || !lent.wasAuthorized(delivery.message()));
-    }
-
-    /**
-     * Returns why a message is not sent, as the reason of its outcome, or null.
-     *
-     * @param authorized whether the ACL has just allowed it
-     */
+    /** Returns why a message is not sent, as the reason of its outcome, or null. */
     @Nullable
-    String skipReason(Delivery delivery, boolean authorized, @Nullable LentDeliveries lent, long nowMillis) {
+    String skipReason(Delivery delivery, @Nullable LentDeliveries lent, long nowMillis) {
         Message message = delivery.message();
         if (message.isExpired(nowMillis)) { // [MQTT-3.3.2-5]
             return drop(Cause.MESSAGE_EXPIRED, DropReport.lifetimeSeconds(message), message);
@@ -77,13 +43,15 @@ final class DeliveryChecks {
         if (message.retain() && effects.isDuplicateRetained(message)) {
             return DeliveryOutcome.RETAINED_COPY;
         }
-        return skipReasonOfResent(delivery, authorized, lent);
+        return skipReasonOfResent(delivery, lent);
     }
 
     /** Like {@link #skipReason}, for a message that an earlier connection has sent. */
     @Nullable
-    String skipReasonOfResent(Delivery delivery, boolean authorized, @Nullable LentDeliveries lent) {
-        if (!authorized && isDenied(delivery, lent)) {
+    String skipReasonOfResent(Delivery delivery, @Nullable LentDeliveries lent) {
+        if (permissions != Permissions.ALL
+                && !permissions.mayReceive(delivery.message().topic())
+                && (lent == null || !lent.wasAuthorized(delivery.message()))) {
             return drop(Cause.NOT_AUTHORIZED, 0, delivery.message());
         }
         if (!output.fits(delivery, 0)) { // [MQTT-3.1.2-24] [MQTT-3.1.2-25]
@@ -114,11 +82,12 @@ final class DeliveryChecks {
     }
 
     /** Returns whether the ACL denies a QoS 2 message that a group has transferred for an earlier connection. */
-    private boolean isDeniedOfGroup(Delivery delivery, @Nullable LentDeliveries lent) {
+    boolean isDeniedOfGroup(Delivery delivery, @Nullable LentDeliveries lent) {
         String topic = delivery.message().topic();
         return !resumedFilters.isEmpty()
                 && delivery.qos() == QoS.EXACTLY_ONCE
-                && isDenied(delivery, lent)
+                && !permissions.mayReceive(topic)
+                && (lent == null || !lent.wasAuthorized(delivery.message()))
                 && resumedFilters.stream()
                         .filter(filter -> TopicFilters.matches(TopicFilters.plainFilter(filter), topic))
                         .map(TopicFilters::isShared)

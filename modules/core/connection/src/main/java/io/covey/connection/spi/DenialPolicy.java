@@ -1,13 +1,9 @@
 package io.covey.connection.spi;
 
-/**
- * What happens to the messages that the ACL denies.
- *
- * @param withholds whether a persistent session keeps the QoS 1 and 2 messages that its client may not receive
- */
-public record DenialPolicy(Publish publish, boolean withholds) {
+/** What happens to the messages that the ACL denies. */
+public record DenialPolicy(Publish publish) {
     /** Discards no acknowledged message. */
-    public static final DenialPolicy DEFAULT = new DenialPolicy(Publish.REJECT, true);
+    public static final DenialPolicy DEFAULT = new DenialPolicy(Publish.REJECT);
 
     /** The response to a denied PUBLISH. */
     public enum Publish {

@@ -138,16 +138,6 @@ public final class IsolatedPermissions implements Permissions {
     }
 
     @Override
-    public long revision() {
-        return acl.revision();
-    }
-
-    @Override
-    public void reportWithheld(String topic) {
-        acl.reportWithheld(Namespace.local(topic));
-    }
-
-    @Override
     public DenialPolicy denialPolicy() {
         return acl.denialPolicy();
     }

@@ -2,7 +2,6 @@ package io.covey.cli.operator;
 
 import static io.covey.cli.terminal.Terminal.printable;
 
-import io.covey.api.DeadLettersApi;
 import io.covey.api.ValidationsApi;
 import io.covey.api.ValidationsApi.InvalidMessage;
 import io.covey.api.ValidationsApi.ValidationList;
@@ -10,12 +9,9 @@ import io.covey.api.ValidationsApi.ValidationQuery;
 import io.covey.api.ValidationsApi.ValidationView;
 import io.covey.cli.rest.ApiResponse;
 import io.covey.cli.terminal.Table;
-import io.covey.config.ConfigurationException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** Implements {@code covey validations}. */
 @Command(
@@ -35,23 +31,8 @@ public final class ValidationsCommand extends OperatorCommand {
     @Nullable
     String topic;
 
-    @Parameters(arity = "0..1", paramLabel = "NAME", description = "the validation whose dead letters to handle")
-    @Nullable
-    String name;
-
-    @Mixin
-    DeadLetterOptions deadLetters = new DeadLetterOptions();
-
     @Override
     public Integer call() throws InterruptedException {
-        long actions = deadLetters.countActions();
-        if (name != null && actions == 1 && clientId == null && topic == null) {
-            return deadLetters.run(this, DeadLettersApi.OF_VALIDATIONS, name);
-        }
-        if (name != null || actions > 0) {
-            throw new ConfigurationException("expected the name of a validation and one of --dead-letters, --replay,"
-                    + " --purge and --purge-tenant, without --client and --topic");
-        }
         ApiResponse<ValidationList> response =
                 client().send(ValidationsApi.LIST, new ValidationQuery(clientId, topic, FAILURES_MAX));
         print(

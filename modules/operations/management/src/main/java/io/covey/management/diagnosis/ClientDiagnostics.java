@@ -43,9 +43,6 @@ final class ClientDiagnostics {
     @Nullable
     SessionReport session;
 
-    /** The number of the session's withheld messages. */
-    int withheld;
-
     /** The error of the session lookup, or the empty string if it succeeded. */
     String sessionTrouble = "";
 

@@ -16,7 +16,6 @@ import io.covey.broker.query.QueryCallback;
 import io.covey.broker.query.QueryPage;
 import io.covey.bucket.command.GroupQueuesQuery;
 import io.covey.bucket.command.Result;
-import io.covey.bucket.model.SessionKind;
 import io.covey.management.clients.ClientHistories;
 import io.covey.management.history.LoadHistory;
 import io.covey.management.http.ApiException;
@@ -251,26 +250,6 @@ public final class ExplainRoutes implements Routes {
             facts.silentNodes.addAll(answers.silent());
         }
 
-        private void askWithheld() {
-            open++;
-            sessions.describe(SessionKind.withheldFrom(facts.client), new SessionCallback() {
-                @Override
-                public void found(SessionReport report) {
-                    answered(() -> facts.withheld = report.waiting());
-                }
-
-                @Override
-                public void unknown() {
-                    answered(() -> {});
-                }
-
-                @Override
-                public void unavailable(String reason) {
-                    answered(() -> facts.sessionTrouble = reason);
-                }
-            });
-        }
-
         void askSession(int partition) {
             open++;
             sessions.describe(facts.client, new SessionCallback() {
@@ -279,7 +258,6 @@ public final class ExplainRoutes implements Routes {
                     answered(() -> {
                         facts.session = report;
                         askExpectedInvalid(report);
-                        askWithheld();
                         if (report.live() != null) {
                             readGroups(report);
                         }

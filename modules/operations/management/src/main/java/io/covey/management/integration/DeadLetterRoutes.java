@@ -15,7 +15,6 @@ import io.covey.bucket.model.FormatVersion;
 import io.covey.deadletter.DeadLetter;
 import io.covey.deadletter.DeadLetterException;
 import io.covey.deadletter.DeadLetterQueue;
-import io.covey.deadletter.ValidationDeadLetters;
 import io.covey.management.audit.AuditLog;
 import io.covey.management.confirm.Counts;
 import io.covey.management.confirm.Removal;
@@ -71,17 +70,6 @@ public final class DeadLetterRoutes implements Routes {
 
     public static DeadLetterRoutes ofBridges(RunningBroker broker, Queues queues) {
         return new DeadLetterRoutes(DeadLettersApi.OF_BRIDGES, broker, queues);
-    }
-
-    /** Serves every valid name, because the dead letters outlast their validation. */
-    public static DeadLetterRoutes ofValidations(RunningBroker broker) {
-        ValidationDeadLetters letters = new ValidationDeadLetters(broker::serving, millis -> ClusterTime.toInstant(
-                        millis, broker.operatorLoop().clusterMillis())
-                .toEpochMilli());
-        return new DeadLetterRoutes(
-                DeadLettersApi.OF_VALIDATIONS,
-                broker,
-                name -> name.matches("[a-z0-9-]{1,200}") ? letters.of(name) : null);
     }
 
     /** @param queues may return the queue of a group that this node's configuration lacks */

@@ -354,7 +354,6 @@ public final class ManagementPort {
                 topics,
                 new PublishRoutes(node, metrics.meters(), payloads, topics::findAllReceivers),
                 new ValidationRoutes(reports),
-                DeadLetterRoutes.ofValidations(node),
                 new TopicTreeRoutes(vertx, node, rpc, roster, metrics.traffic(), node::clusterMillis, payloads),
                 new TrafficRoutes(rpc, metrics.traffic(), node::clusterMillis),
                 new SubscriptionRoutes(vertx, node, rpc),
