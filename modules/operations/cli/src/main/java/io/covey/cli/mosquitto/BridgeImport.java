@@ -1,4 +1,5 @@
 package io.covey.cli.mosquitto;
+import java.util.regex.Matcher;
 
 import io.covey.config.ConfigurationException;
 import java.io.IOException;
@@ -20,8 +21,8 @@ final class BridgeImport {
     /** The index of the first prefix among the words of a {@code topic} option. */
     private static final int FIRST_PREFIX = 3;
 
-    private static final Pattern WITH_QOS = Pattern.compile("(?i) (out|in|both) \\S");
-    private static final Pattern WITH_DIRECTION = Pattern.compile("(?i) (out|in|both)$");
+    /** Matches a rule that ends after its pattern or its direction, which is group 1. */
+    private static final Pattern WITHOUT_QOS = Pattern.compile("(?i)(?:\"[^\"]*\"|\\S+)( (?:out|in|both))?");
 
     private final ImportResult result;
     private final Set<String> names = new HashSet<>();
@@ -187,9 +188,10 @@ final class BridgeImport {
         if (rule.contains(";")) {
             result.reject(option, "Covey would read the semicolon as the start of another rule");
         }
-        if (WITH_QOS.matcher(rule).find()) {
+        Matcher withoutQos = WITHOUT_QOS.matcher(rule);
+        if (!withoutQos.matches()) {
             return rule;
         }
-        return rule + (WITH_DIRECTION.matcher(rule).find() ? " 0" : " out 0");
+        return rule + (withoutQos.group(1) == null ? " out 0" : " 0");
     }
 }

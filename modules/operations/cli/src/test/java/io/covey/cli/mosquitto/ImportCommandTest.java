@@ -237,6 +237,7 @@ class ImportCommandTest {
                 topic alarms/#
                 topic time in
                 topic "hall 1/#" both
+                topic "a in b"
                 """),
                 """
                 listeners.tcp.enabled=false
@@ -250,7 +251,7 @@ class ImportCommandTest {
                 bridges.edge-to-cloud.notifications=local
                 bridges.edge-to-cloud.notification-topic=gw/link
                 bridges.edge-to-cloud.retry-max=20
-                bridges.edge-to-cloud.topics=# out 1; cmd/# in 2 "" gw-7/; alarms/# out 0; time in 0; "hall 1/#" both 0
+                bridges.edge-to-cloud.topics=# out 1; cmd/# in 2 "" gw-7/; alarms/# out 0; time in 0; "hall 1/#" both 0; "a in b" out 0
                 """);
         assertThat(err.toString()).contains("CAMELLIA").doesNotContain("it's");
     }
