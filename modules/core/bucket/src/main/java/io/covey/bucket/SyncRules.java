@@ -63,9 +63,14 @@ final class SyncRules {
 
     /** @param mayLose the result of {@link #mayLose(Batch, SessionTable)} */
     static SyncNeed of(Batch batch, boolean mayLose, BatchResult result) {
-        for (int i = 0; i < batch.commands().size(); i++) {
-            if (changesQos2State(batch.commands().get(i))
-                    || sendsQos2(result.results().get(i))) {
+        List<Command> commands = batch.commands();
+        for (int i = 0, count = commands.size(); i < count; i++) {
+            Command command = commands.get(i);
+            // The most frequent command needs no check of its recipients, whose QoS is at most the message's.
+            if (command instanceof Command.Append append && append.message().qos() != QoS.EXACTLY_ONCE) {
+                continue;
+            }
+            if (changesQos2State(command) || sendsQos2(result.results().get(i))) {
                 return SyncNeed.QOS_2_STATE; // [exactly once]
             }
         }
