@@ -31,7 +31,9 @@ class LocalManagementTest {
     static void start() throws Exception {
         int[] ports = LoopbackPorts.free(2);
         tokens = Files.writeString(directory.resolve("tokens"), "");
-        List<String> settings = List.of("management.trust-local=false", "management.tokens-file=" + tokens);
+        // After a QoS 0 publish, Wire sends one at QoS 1, whose denial would close an MQTT 3 connection.
+        List<String> settings = List.of(
+                "management.trust-local=false", "management.tokens-file=" + tokens, "access.refused-publish=drop");
         node = NodeProcess.startBy(List.of("nohup"), "local", ports[0], ports[1], directory.resolve("data"), settings);
         node.awaitReady();
     }
