@@ -1,5 +1,4 @@
 package io.covey.cli.mosquitto;
-import java.util.regex.Matcher;
 
 import io.covey.config.ConfigurationException;
 import java.io.IOException;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Translates Mosquitto's bridges. It writes out Mosquitto's defaults where they differ from Covey's. */
