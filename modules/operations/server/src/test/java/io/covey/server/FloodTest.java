@@ -43,8 +43,10 @@ class FloodTest {
     private static final int PARTITIONS = 7;
     private static final long WAITING_BYTES_MAX = 4L << 20;
     private static final int PAYLOAD_BYTES = 4 << 10;
-    private static final SessionSettings.QueueSettings QUEUE =
-            new SessionSettings.QueueSettings(Integer.MAX_VALUE, 8L << 20, 16L << 20, QueueOverflow.REFUSE);
+    private static final long QUEUE_BYTES = 8L << 20;
+
+    private SessionSettings.QueueSettings queue =
+            new SessionSettings.QueueSettings(Integer.MAX_VALUE, QUEUE_BYTES, 16L << 20, QueueOverflow.REFUSE);
 
     private final BrokerMetrics metrics = new BrokerMetrics();
     private final BucketMemoryTracker load = new BucketMemoryTracker(PARTITIONS, 1L << 40, metrics::countDropped);
@@ -112,7 +114,7 @@ class FloodTest {
         };
         stall = new Stall(buckets.gateway(loops.loops().get(0)));
         Node node = new Node(
-                NodeSettings.SINGLE.withWaitingBytesMax(WAITING_BYTES_MAX).with(SessionSettings.DEFAULT.with(QUEUE)),
+                NodeSettings.SINGLE.withWaitingBytesMax(WAITING_BYTES_MAX).with(SessionSettings.DEFAULT.with(queue)),
                 1,
                 loops.loops(),
                 shard -> stall,
@@ -258,6 +260,27 @@ class FloodTest {
     @DisplayName(
             "[bounded resources] a subscriber that does not read is disconnected at its limit, and others lose nothing")
     void aStalledSubscriberIsDisconnected() throws Exception {
+        floodPastAStalledSubscriber();
+
+        assertThat(metric("covey_slow_consumer_waits_total")).isPositive();
+        assertThat(metric("covey_slow_consumer_disconnects_total")).isOne();
+        assertThat(metric("mqtt_messages_dropped_total{reason=\"queue_full\"}")).isPositive();
+    }
+
+    @Test
+    @DisplayName("[bounded resources] with drop-newest, a subscriber that does not read costs a bounded queue")
+    void aStalledSubscriberSlowsNobodyIfItsQueueDrops() throws Exception {
+        queue = new SessionSettings.QueueSettings(10_000, QUEUE_BYTES, 16L << 20, QueueOverflow.DROP_NEWEST);
+
+        int messages = floodPastAStalledSubscriber();
+
+        double queued = QUEUE_BYTES / (double) PAYLOAD_BYTES;
+        double dropped = metric("mqtt_messages_dropped_total{reason=\"queue_full\"}");
+        assertThat(dropped).isGreaterThanOrEqualTo(messages - queued - 2_000).isPositive();
+    }
+
+    /** Returns the number of messages, all of which another subscriber has received. */
+    private int floodPastAStalledSubscriber() throws Exception {
         int chunk = 500;
         int messages = 10 * chunk;
         start();
@@ -273,9 +296,6 @@ class FloodTest {
             publisher.flood("t", QoS.AT_LEAST_ONCE, chunk, PAYLOAD_BYTES);
             await(() -> publisher.acknowledged() == expected && healthy.received() == expected);
         }
-
-        assertThat(metric("covey_slow_consumer_waits_total")).isPositive();
-        assertThat(metric("covey_slow_consumer_disconnects_total")).isOne();
-        assertThat(metric("mqtt_messages_dropped_total{reason=\"queue_full\"}")).isPositive();
+        return messages;
     }
 }
