@@ -96,7 +96,7 @@ class AccessTest {
         }
     }
 
-    /** Before MQTT 5.0 nobody can be told that a publish was refused: the connection closes instead. */
+    /** MQTT 3 has no reason code for a denied publish, so the connection closes instead. */
     @Test
     void olderClientsAreServedToo() throws Exception {
         MqttConnectOptions options = new MqttConnectOptions();
