@@ -623,6 +623,38 @@ tests:
           - labels: 'ALERTS{alertname="CoveyDiskFillsUp", alertstate="firing", instance="a:8080", job="covey", severity="warning"}'
             value: 1
 
+  - name: CoveyQueueWillBlockTopics
+    interval: 1m
+    input_series:
+      - series: 'covey_queue_until_blocked_seconds{job="covey",instance="a:8080"}'
+        values: '-1x4 5400x20'
+    alert_rule_test:
+      - alertname: CoveyQueueWillBlockTopics
+        eval_time: 18m
+      - alertname: CoveyQueueWillBlockTopics
+        eval_time: 22m
+        exp_alerts:
+          - exp_labels: {instance: "a:8080", job: covey, severity: warning}
+            exp_annotations:
+              summary: "A queue on a:8080 will block its topics in 1h 30m 0s"
+              description: "Publishes to its topics will be rejected. covey status names the queue, its topics and the command that deletes it."
+
+  - name: CoveyQueueBlocksTopics
+    interval: 1m
+    input_series:
+      - series: 'covey_queue_until_blocked_seconds{job="covey",instance="a:8080"}'
+        values: '-1x2 60x2 0x5'
+    alert_rule_test:
+      - alertname: CoveyQueueBlocksTopics
+        eval_time: 5m
+      - alertname: CoveyQueueBlocksTopics
+        eval_time: 9m
+        exp_alerts:
+          - exp_labels: {instance: "a:8080", job: covey, severity: page}
+            exp_annotations:
+              summary: "A queue on a:8080 blocks its topics"
+              description: "Publishes to its topics are rejected, and other topics keep working. covey status names the queue, its topics and the command that deletes it."
+
   - name: CoveyQueuesNearDiskLimit
     interval: 1m
     input_series:
@@ -639,14 +671,14 @@ tests:
           - exp_labels: {instance: "a:8080", job: covey, severity: warning}
             exp_annotations:
               summary: "Queues use 70% of storage.max-size on a:8080"
-              description: "Estimated time until full: 1h 30m 0s. Little or no capacity is left for the loss of a node. At the limit, messages are evicted or rejected; raise it with covey configuration. The dashboard and covey sessions --order queue list the largest queues."
+              description: "Estimated time until full: 1h 30m 0s. Little or no capacity is left for the loss of a node. From 75%, the largest queues block their topics; raise the limit with covey configuration. The dashboard and covey sessions --order queue list the largest queues."
       - alertname: CoveyQueuesNearDiskLimit
         eval_time: 13m
         exp_alerts:
           - exp_labels: {instance: "a:8080", job: covey, severity: warning}
             exp_annotations:
               summary: "Queues use 70% of storage.max-size on a:8080"
-              description: "Little or no capacity is left for the loss of a node. At the limit, messages are evicted or rejected; raise it with covey configuration. The dashboard and covey sessions --order queue list the largest queues."
+              description: "Little or no capacity is left for the loss of a node. From 75%, the largest queues block their topics; raise the limit with covey configuration. The dashboard and covey sessions --order queue list the largest queues."
     promql_expr_test:
       - expr: 'ALERTS{alertname="CoveyQueuesNearDiskLimit", alertstate="firing"}'
         eval_time: 5m

@@ -249,7 +249,25 @@ groups:
           severity: warning
         annotations:
           summary: "Queues use {{ $value | humanizePercentage }} of storage.max-size on {{ or $labels.pod $labels.instance }}"
-          description: "{{ with printf `covey_spill_until_full_seconds{instance=%q} >= 0` $labels.instance | query }}Estimated time until full: {{ . | first | value | humanizeDuration }}. {{ end }}Little or no capacity is left for the loss of a node. At the limit, messages are evicted or rejected; raise it with covey configuration. The dashboard and covey sessions --order queue list the largest queues."
+          description: "{{ with printf `covey_spill_until_full_seconds{instance=%q} >= 0` $labels.instance | query }}Estimated time until full: {{ . | first | value | humanizeDuration }}. {{ end }}Little or no capacity is left for the loss of a node. From 75%, the largest queues block their topics; raise the limit with covey configuration. The dashboard and covey sessions --order queue list the largest queues."
+
+      - alert: CoveyQueueWillBlockTopics
+        expr: covey_queue_until_blocked_seconds{job="covey"} > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A queue on {{ or $labels.pod $labels.instance }} will block its topics in {{ $value | humanizeDuration }}"
+          description: "Publishes to its topics will be rejected. covey status names the queue, its topics and the command that deletes it."
+
+      - alert: CoveyQueueBlocksTopics
+        expr: covey_queue_until_blocked_seconds{job="covey"} == 0
+        for: 1m
+        labels:
+          severity: page
+        annotations:
+          summary: "A queue on {{ or $labels.pod $labels.instance }} blocks its topics"
+          description: "Publishes to its topics are rejected, and other topics keep working. covey status names the queue, its topics and the command that deletes it."
 
       - alert: CoveyQueueCopyStalled
         expr: covey_spill_stalled_partitions{job="covey"} > 0 unless covey_excluded{job="covey"} == 1

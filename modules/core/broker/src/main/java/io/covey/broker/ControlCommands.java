@@ -35,11 +35,6 @@ final class ControlCommands implements BucketCommands {
     }
 
     @Override
-    public long excessBytes(int partition) {
-        return gateway.excessBytes(partition);
-    }
-
-    @Override
     public boolean exceedsLimits(int partition) {
         return gateway.exceedsLimits(partition);
     }

@@ -1,5 +1,6 @@
 package io.covey.broker;
 
+import io.covey.broker.capacity.Shortages;
 import io.covey.broker.declared.DeclaredGroups;
 import io.covey.broker.delayed.DelayedPort;
 import io.covey.broker.link.ShardMessage;
@@ -44,7 +45,10 @@ import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionFilter;
 import io.covey.bucket.command.SessionSelection;
+import io.covey.bucket.command.SpaceCommand;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
+import io.covey.bucket.share.Shortage;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.connection.subscribe.SubscriptionChange;
 import io.covey.control.ControlMessage;
@@ -347,7 +351,36 @@ public final class Node {
     }
 
     /**
-     * Sets the test that recognizes messages that have left the cluster through a bridge. If one returns, it is
+     * Sets this node's nearly full limits, so that all nodes reject the publishes for its largest queues. Thread-safe.
+     *
+     * @return false while the cluster's format version does not allow that
+     */
+    public boolean shortages(List<Shortage> now) {
+        Shard shard = shards.get(Shortages.SHARD);
+        shard.loop.submit(() -> shard.shortages.announce(now));
+        return state.members().formatVersion() >= FormatVersion.FAIR_QUEUES;
+    }
+
+    /**
+     * Evicts messages from the memory of a bucket. Thread-safe.
+     *
+     * @param done runs on one of the node's event loops, unless this incarnation ends first; receives whether it could
+     */
+    public void evict(int partition, SpaceCommand.EvictQueues evict, Consumer<Boolean> done) {
+        Shard shard = shards.get(partition % shards.size());
+        shard.loop.submit(() -> {
+            if (shard.status.isServing() && shard.status.hasFormat(evict.formatMin())) {
+                shard.lanes
+                        .lane(partition)
+                        .submit(evict, true, result -> done.accept(!result.equals(new Result.MessagesDropped(0))));
+            } else {
+                done.accept(false);
+            }
+        });
+        shard.loop.wakeUp();
+    }
+
+    /** * Sets the test that recognizes messages that have left the cluster through a bridge. If one returns, it is
      * acknowledged and dropped, since a ring of bridges would forward it forever. Thread-safe.
      */
     public void dropBridgeLoops(Predicate<Message> returned) {
@@ -364,6 +397,8 @@ public final class Node {
         }
         if (target.shard() == NodeLink.CONTROL) {
             loops.get(0).submit(() -> control.message((ControlMessage) message));
+        } else if (message instanceof ShardMessage.NodeShortages announcement) {
+            eachShard(shard -> shard.shortages.received(announcement));
         } else {
             Shard shard = shards.get(target.shard());
             shard.loop.submit(() -> shard.inbox.message((ShardMessage) message));

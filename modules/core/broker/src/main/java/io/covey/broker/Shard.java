@@ -1,5 +1,7 @@
 package io.covey.broker;
 
+import io.covey.broker.capacity.QueueGuard;
+import io.covey.broker.capacity.Shortages;
 import io.covey.broker.declared.DeclaredGroups;
 import io.covey.broker.deferral.Deferrals;
 import io.covey.broker.deferral.DeferredQueues;
@@ -142,6 +144,7 @@ final class Shard implements ShardLifecycle {
     final TenantMonitor tenantMonitor;
     final DeclaredGroups declaredGroups;
     final SharedFanOut shared;
+    final Shortages shortages;
     final ActiveTracer tracing = new ActiveTracer();
 
     private final LocalSubscriptions<Receiver> subscriptions = new LocalSubscriptions<>();
@@ -161,6 +164,7 @@ final class Shard implements ShardLifecycle {
     private final RetainedWrites retainedWrites;
     private final GroupConsumers consumers;
     private final SinkAppends sinkAppends;
+    private final QueueGuard queueGuard;
     private final TrackedPublishes tracked;
     private final InternalPublisher.Context publishing;
     private final PublishPipeline.Context pipelines;
@@ -248,10 +252,13 @@ final class Shard implements ShardLifecycle {
         this.slowConsumers = new SlowConsumers(self, loop, status, link, channels, throttle);
         PublishPath path = new PublishPath(clock, routes, retainedWrites, broadcasts, throttle, fanOut);
         this.publishing = new InternalPublisher.Context(loop, status, tracing, drops, path);
+        this.shortages = new Shortages(loop, status, state, link);
+        this.queueGuard = new QueueGuard(loop, status, lanes, routes, shortages);
         PublishFeatures features = new PublishFeatures(
                 tracked,
                 new SparkplugPublishes(publishing, clock, memory, retained(), sinkAppends::selects),
-                new Deferrals(tenants, lanes, channels, fanOut, sinkAppends, loop::uniqueLong));
+                new Deferrals(tenants, lanes, channels, fanOut, sinkAppends, loop::uniqueLong),
+                queueGuard);
         TenantAdmission tenantAdmission = new TenantAdmission(tenants, limits, drops, features.deferral());
         this.admission = new Admission(state, limits, tenantAdmission, events, drops, tracing, features);
 
@@ -351,7 +358,11 @@ final class Shard implements ShardLifecycle {
                 .filter(Objects::nonNull)
                 .toList();
         String will = willQueues.awaitingUser(clientId);
-        return new ClientWaits(will.isEmpty() ? delayedPublisher.awaitingUser(clientId) : will, publishes, readers);
+        return new ClientWaits(
+                will.isEmpty() ? delayedPublisher.awaitingUser(clientId) : will,
+                publishes,
+                readers,
+                queueGuard.explain(clientId));
     }
 
     String deliveringPublisher() {

@@ -16,9 +16,6 @@ public interface BucketCommands {
      */
     void submit(int partition, Command command, boolean urgent, Consumer<Result> confirmed);
 
-    /** Returns how many bytes the bucket must evict to relieve memory pressure, or 0 if none. */
-    long excessBytes(int partition);
-
     /** Returns whether a session in the bucket exceeds limits that have been lowered. */
     boolean exceedsLimits(int partition);
 

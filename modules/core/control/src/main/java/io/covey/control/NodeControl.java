@@ -84,7 +84,7 @@ public final class NodeControl implements ControlPlane {
     private final RouteBroadcast broadcast;
     private final RouteConfirmations confirmations;
     private final BucketMaintenance maintenance;
-    private final QueueEvictor evictor;
+    private final LimitEnforcer enforcer;
     /** Nodes that have left the cluster and may still hold a lease that this or an earlier incarnation granted. */
     private final Set<Long> departing = new LinkedHashSet<>();
 
@@ -117,7 +117,7 @@ public final class NodeControl implements ControlPlane {
         this.broadcast = new RouteBroadcast(self, lease, new BroadcastOutput());
         this.confirmations = new RouteConfirmations(self, lease);
         this.maintenance = new BucketMaintenance(ports.tickMillis(), ports.buckets());
-        this.evictor = new QueueEvictor(ports.buckets(), ports.sessionExpirySecondsMax());
+        this.enforcer = new LimitEnforcer(ports.buckets(), ports.sessionExpirySecondsMax());
     }
 
     private final class RouteListener implements RouteReplication.Listener {
@@ -231,7 +231,7 @@ public final class NodeControl implements ControlPlane {
         if (phase == Phase.SERVING) {
             if (!stopping && !awaitsConfiguration(now)) {
                 maintenance.tick(now, loop.clusterMillis());
-                evictor.tick(now);
+                enforcer.tick(now);
             }
             compare(now);
         }
@@ -424,7 +424,7 @@ public final class NodeControl implements ControlPlane {
     @Override
     public void ownedPartitions(int[] partitions) {
         maintenance.owned(partitions, loop.monotonicMillis());
-        evictor.owned(partitions);
+        enforcer.owned(partitions);
     }
 
     // Message handling.

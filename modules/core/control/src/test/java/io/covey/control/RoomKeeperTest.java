@@ -15,11 +15,10 @@ class RoomKeeperTest {
     private record Submitted(int partition, Command command, Consumer<Result> confirmed) {}
 
     private final List<Submitted> submitted = new ArrayList<>();
-    private final long[] excess = new long[3];
     private final boolean[] beyond = new boolean[3];
     private long now = 100_000;
 
-    private final QueueEvictor keeper = new QueueEvictor(
+    private final LimitEnforcer keeper = new LimitEnforcer(
             new BucketCommands() {
                 @Override
                 public int partitionCount() {
@@ -29,11 +28,6 @@ class RoomKeeperTest {
                 @Override
                 public void submit(int partition, Command command, boolean urgent, Consumer<Result> confirmed) {
                     submitted.add(new Submitted(partition, command, confirmed));
-                }
-
-                @Override
-                public long excessBytes(int partition) {
-                    return excess[partition];
                 }
 
                 @Override
@@ -68,18 +62,18 @@ class RoomKeeperTest {
     }
 
     @Test
-    void roomIsMadeInOwnedBucketsUntilThereIsEnough() {
+    void limitsAreEnforcedInOwnedBucketsUntilTheyHold() {
         keeper.owned(new int[] {0, 1});
-        excess[1] = 7;
-        excess[2] = 7;
+        beyond[1] = true;
+        beyond[2] = true;
         later(500);
         assertThat(submitted).extracting(Submitted::partition).containsExactly(1);
-        assertThat(submitted.get(0).command).isEqualTo(new MaintenanceCommand.EvictMessages(7));
+        assertThat(submitted.get(0).command).isEqualTo(new MaintenanceCommand.EnforceLimits(600));
 
         answer(3);
         later(100);
         assertThat(submitted).hasSize(1);
-        excess[1] = 0;
+        beyond[1] = false;
         answer(1);
         later(100);
 
@@ -89,24 +83,14 @@ class RoomKeeperTest {
     @Test
     void aBucketWithNothingToDropIsLeftAloneForATime() {
         keeper.owned(new int[] {0});
-        excess[0] = 7;
+        beyond[0] = true;
         later(100);
         answer(0);
 
-        later(QueueEvictor.BACKOFF_MILLIS - 200);
+        later(LimitEnforcer.BACKOFF_MILLIS - 200);
         assertThat(submitted).isEmpty();
         later(300);
 
         assertThat(submitted).hasSize(1);
-    }
-
-    @Test
-    void sessionsAreHeldToTheLimitsOfToday() {
-        keeper.owned(new int[] {0});
-        beyond[0] = true;
-
-        later(100);
-
-        assertThat(submitted).extracting(Submitted::command).containsExactly(new MaintenanceCommand.EnforceLimits(600));
     }
 }

@@ -564,11 +564,6 @@ final class SimulatedNodes {
         }
 
         @Override
-        public long excessBytes(int partition) {
-            return 0;
-        }
-
-        @Override
         public boolean exceedsLimits(int partition) {
             return false;
         }

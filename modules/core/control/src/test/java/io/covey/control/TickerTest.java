@@ -27,10 +27,6 @@ class TickerTest {
     private final List<Long> willsBefore = new ArrayList<>();
     private final List<Published> published = new ArrayList<>();
     private final BucketMaintenance ticker = new BucketMaintenance(TICK, new BucketCommands() {
-        @Override
-        public long excessBytes(int partition) {
-            return 0;
-        }
 
         @Override
         public boolean exceedsLimits(int partition) {

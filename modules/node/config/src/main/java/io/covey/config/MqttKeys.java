@@ -348,12 +348,12 @@ public final class MqttKeys {
 
     public static final Key<String> QUEUE_OVERFLOW = KEYS.define("mqtt.queue.overflow")
             .describe(
-                    "action when a session's queue is full; refuse: reject the message, and the publisher"
-                            + " gets 0x97; a transient session is disconnected instead, unless this key is set to drop messages")
+                    "action when a session's queue is full; refuse: reject the publish with 0x97, or disconnect a transient"
+                            + " session; drop-newest and drop-oldest: drop acknowledged messages")
             .knownAs("", "mqtt/queued-messages/strategy", "")
             .inVerneMq("queue_type")
             .reloadable()
-            .choice("drop-newest", List.of("drop-newest", "drop-oldest", "refuse"));
+            .choice("refuse", List.of("drop-newest", "drop-oldest", "refuse"));
 
     public static final Key<Boolean> QUEUE_QOS0 = KEYS.define("mqtt.queue.qos0")
             .describe("whether QoS 0 messages are also queued for persistent sessions, which costs as much as QoS 1;"
@@ -391,12 +391,11 @@ public final class MqttKeys {
             .size(0, 0, 1L << 50);
 
     public static final Key<String> MEMORY_OVERFLOW = KEYS.define("mqtt.memory-overflow")
-            .describe("action when the memory of a partition or node is nearly full, or storage.max-size is"
-                    + " reached; drop-longest-absent: evict queued"
-                    + " messages of offline clients, starting with the oldest messages of the client that has"
-                    + " been offline longest; refuse: reject publishes with 0x97, which"
-                    + " mqtt.queue.overflow=refuse also implies")
-            .choice("drop-longest-absent", List.of("drop-longest-absent", "refuse"));
+            .describe("action when storage.max-size, or the memory of a node that cannot spill, is nearly full; refuse:"
+                    + " reject the publishes for the largest queues with 0x97; drop-longest-absent: evict acknowledged"
+                    + " messages, starting with the client that has been offline longest, unless"
+                    + " mqtt.queue.overflow is set to refuse")
+            .choice("refuse", List.of("drop-longest-absent", "refuse"));
 
     private MqttKeys() {}
 }

@@ -1017,6 +1017,11 @@ public enum Metric {
             "covey_spill_until_full_seconds",
             "time until storage.max-size is reached at the recent rate; -1 if the queues are not growing",
             ""),
+    QUEUE_UNTIL_BLOCKED_SECONDS(
+            Kind.GAUGE,
+            "covey_queue_until_blocked_seconds",
+            "time until a large queue on this node blocks the publishes to its topics; 0 if one does; -1 if none is forecast to",
+            ""),
     SPILL_MISSING_MESSAGES(
             Kind.GAUGE,
             "covey_spill_missing_messages",

@@ -1,5 +1,6 @@
 package io.covey.observability;
 
+import io.covey.bucket.share.BlockForecast;
 import io.covey.bucket.spill.SpillPlanner;
 import java.util.List;
 
@@ -13,6 +14,7 @@ import java.util.List;
  * @param fileBytes the size of the files, including space that is not reclaimed yet
  * @param secondsUntilFull at the recent rate of growth, or -1 if the queues are not growing
  * @param largest the largest queues, while the node is above the warning threshold
+ * @param forecasts the queues that block their topics, or soon will, also in memory
  */
 public record SpillUsage(
         long messages,
@@ -22,9 +24,10 @@ public record SpillUsage(
         long fileBytes,
         long secondsUntilFull,
         List<SpillPlanner.Summary> largest,
+        List<BlockForecast> forecasts,
         Copy copy) {
     /** The usage of a node whose storage is not open. */
-    public static final SpillUsage NONE = new SpillUsage(0, 0, 0, 0, 0, -1, List.of(), new Copy(0, 0, 0, 0));
+    public static final SpillUsage NONE = new SpillUsage(0, 0, 0, 0, 0, -1, List.of(), List.of(), new Copy(0, 0, 0, 0));
 
     /**
      * The progress of copying queued messages from other nodes.

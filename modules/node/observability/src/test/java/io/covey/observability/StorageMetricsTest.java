@@ -2,6 +2,8 @@ package io.covey.observability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.bucket.model.QueueName;
+import io.covey.bucket.share.BlockForecast;
 import io.covey.storage.StorageStatistics;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -41,7 +43,19 @@ class StorageMetricsTest {
     @Test
     void reportsQueuesOnDisk() {
         metrics.watchSpill(
-                () -> new SpillUsage(1, 2, 3, 10, 4, 5, List.of(), new SpillUsage.Copy(6, 99, 7, 8)), () -> 9);
+                () -> new SpillUsage(
+                        1,
+                        2,
+                        3,
+                        10,
+                        4,
+                        5,
+                        List.of(),
+                        List.of(
+                                new BlockForecast(new QueueName("a", false), 1, List.of(), "", -1),
+                                new BlockForecast(new QueueName("b", false), 1, List.of(), "", 12)),
+                        new SpillUsage.Copy(6, 99, 7, 8)),
+                () -> 9);
 
         assertThat(broker.scrape())
                 .contains("covey_spill_messages 1.0")
@@ -50,6 +64,7 @@ class StorageMetricsTest {
                 .contains("covey_spill_warning_bytes 10.0")
                 .contains("covey_spill_file_bytes 4.0")
                 .contains("covey_spill_until_full_seconds 5.0")
+                .contains("covey_queue_until_blocked_seconds 12.0")
                 .contains("covey_spill_missing_messages 6.0")
                 .contains("covey_spill_stalled_partitions 7.0")
                 .contains("covey_spill_copied_bytes_total 8.0")

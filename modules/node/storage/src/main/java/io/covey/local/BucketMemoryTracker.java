@@ -43,11 +43,14 @@ public final class BucketMemoryTracker {
      */
     private static final long COMPARE_NANOS = 60_000_000_000L;
 
-    /** The high watermark, in percent of a limit, above which messages of offline sessions are evicted. */
+    /** The high watermark, in percent of a limit, above which all waiting messages spill. */
     private static final int HIGH_WATERMARK_PERCENT = 90;
 
-    /** The low watermark, in percent of a limit, at which eviction stops. */
+    /** The low watermark, in percent of a limit, above which the larger buckets spill. */
     private static final int LOW_WATERMARK_PERCENT = 80;
+
+    /** Messages may exceed the limit by this fraction of it while an eviction from memory catches up. */
+    private static final int EVICTION_LAG_DIVISOR = 8;
 
     private final long bytesMax;
     private final EvictionPolicy eviction;
@@ -67,6 +70,7 @@ public final class BucketMemoryTracker {
     private volatile @Nullable QueueObserver observer;
     private volatile Consumer<DropReport> dropLog = drop -> {};
     private volatile BooleanSupplier spills = () -> false;
+    private volatile BooleanSupplier nothingToEvict = () -> true;
     private volatile @Nullable ReplicaShare share;
     private volatile BooleanSupplier limitsKnown = () -> true;
     private volatile @Nullable BucketLimits limits;
@@ -155,8 +159,7 @@ public final class BucketMemoryTracker {
         this.payloads = new SharedPayloads(partitions);
         this.delivery = new DeliveryMemory(partitions, bytesMax);
         long ceiling = FailoverReserve.ceilingOf(Runtime.getRuntime().maxMemory());
-        this.reserve = new FailoverReserve(
-                partitions, bytesMax, ceiling, this::bytes, () -> spills.getAsBoolean(), this::evicts);
+        this.reserve = new FailoverReserve(partitions, bytesMax, ceiling, this::bytes, () -> spills.getAsBoolean());
         this.state = new StateSizes(partitions, payloads);
         this.memory =
                 new ReplicaMemory(this, state, bytesMax, Runtime.getRuntime().maxMemory());
@@ -250,22 +253,15 @@ public final class BucketMemoryTracker {
             return MemoryPressure.NOTHING;
         }
         long held = Math.max(0, total - reserve.exemptBytes(total) - freed);
-        // A failover takes queues that cannot spill from the high watermark to 135 %, and consumers must still connect.
+        // Queues that cannot spill may come from a larger node, and their consumers must still connect.
         if (held >= bytesMax + bytesMax / 4
-                && (held >= bytesMax + bytesMax / 5 * 2 || !isProtected() || spills.getAsBoolean())) {
+                && (held >= bytesMax + bytesMax / 5 * 2 || !isInherited() || spills.getAsBoolean())) {
             return MemoryPressure.NOTHING;
         }
-        long level = memory.levelForMessages(held);
-        if (level + added >= bytesMax) {
-            // Evicting a payload frees no memory while another bucket holds it, so an exchange needs a hard limit too.
-            boolean exchanges = evictsFromMemory() && added < bytesMax && held + added < bytesMax + bytesMax / 4;
-            return exchanges ? MemoryPressure.EXCHANGE : MemoryPressure.SESSIONS;
-        }
-        ReplicaUsage replica = replicas.get(partition);
-        long inBucket = replica == null ? 0 : replica.bucketBytes();
-        return (isNearlyFull(level, bytesMax) || isNearlyFull(inBucket, eviction.bucketBytesMax)) && evictsFromMemory()
-                ? MemoryPressure.TIGHT
-                : MemoryPressure.ALL;
+        long level = memory.levelForMessages(held) + added;
+        return level < bytesMax || (level < bytesMax + bytesMax / EVICTION_LAG_DIVISOR && evictsFromMemory())
+                ? MemoryPressure.ALL
+                : MemoryPressure.SESSIONS;
     }
 
     /** Returns whether the operator prefers evicting messages to rejecting publishers. */
@@ -278,23 +274,29 @@ public final class BucketMemoryTracker {
         return limitsKnown.getAsBoolean() && evicts;
     }
 
-    /** Suspends eviction from memory while messages can be moved to disk instead. */
-    void evictUnless(BooleanSupplier spilling) {
+    /**
+     * Connects the state of the node's queues.
+     *
+     * @param spilling whether messages can move to disk
+     * @param exhausted whether the last eviction could not get below a limit
+     */
+    void followQueues(BooleanSupplier spilling, BooleanSupplier exhausted) {
         spills = spilling;
+        nothingToEvict = exhausted;
     }
 
     private boolean evictsFromMemory() {
-        return mayEvict() && !spills.getAsBoolean() && !isProtected();
+        return mayEvict() && !spills.getAsBoolean() && !nothingToEvict.getAsBoolean() && !isInherited();
     }
 
-    /** Reports each bucket to the share, which suspends eviction from memory when replicas arrive. */
+    /** Reports each bucket to the share, which notices when replicas arrive. */
     void reportTo(ReplicaShare ofNode) {
         share = ofNode;
     }
 
-    private boolean isProtected() {
+    private boolean isInherited() {
         ReplicaShare known = share;
-        return known != null && known.protectsMemory();
+        return known != null && known.isMemoryInherited();
     }
 
     private void observe(int partition, Bucket bucket) {
@@ -500,27 +502,32 @@ public final class BucketMemoryTracker {
         return before == null ? null : before.statistics;
     }
 
-    /**
-     * Returns how many bytes an owned bucket should evict to get below the bucket and node watermarks. Returns 0 if
-     * there is no memory pressure or the bucket has no queued messages.
-     */
-    public long excessBytes(int partition) {
-        ReplicaUsage replica = replicas.get(partition);
-        if (!evictsFromMemory()
-                || replica == null
-                || !replica.owned
-                || replica.statistics.queues().messages() == 0) {
-            return 0;
-        }
-        long held = replica.bucketBytes();
-        long onNode = bytes();
-        double share = (double) held / Math.max(1, onNode);
-        return Math.max(excess(held, eviction.bucketBytesMax), (long)
-                (share * excess(memory.levelForMessages(countedBytes()), bytesMax)));
+    /** Returns the messages of this node's own replicas, and what sessions and connections leave to them. */
+    MessageMemory messagesOfNode() {
+        return memory.messages(countedBytes());
     }
 
-    private static long excess(long held, long max) {
-        return isNearlyFull(held, max) ? held - max / 100 * LOW_WATERMARK_PERCENT : 0;
+    /** Returns the messages of one replica, and what its sessions leave to them. */
+    MessageMemory messagesOf(int partition) {
+        ReplicaUsage replica = replicas.get(partition);
+        long messages =
+                replica == null ? 0 : Math.min(replica.bucketBytes(), replica.spillableBytes + replica.inFlightBytes);
+        long others = replica == null ? 0 : replica.bucketBytes() - messages;
+        return new MessageMemory(messages, Math.max(1, eviction.bucketBytesMax - others));
+    }
+
+    long bucketBytesMax() {
+        return eviction.bucketBytesMax;
+    }
+
+    boolean hasReplica(int partition) {
+        return replicas.get(partition) != null;
+    }
+
+    /** Returns whether this node owns a partition, and messages are queued in it. */
+    boolean ownsMessages(int partition) {
+        ReplicaUsage replica = replicas.get(partition);
+        return replica != null && replica.owned && replica.statistics.queues().messages() > 0;
     }
 
     /** Returns whether sessions of an owned bucket exceeded the limits at the last check, up to a minute ago. */

@@ -13,7 +13,7 @@ final class DiskLimit {
     /** Waiting messages in the memory of owned buckets may take this fraction of the limit, or of its default. */
     private static final int WAITING_DIVISOR = 32;
 
-    /** With three nodes, a third of the limit lets the backlog grow from about 80 % until eviction starts. */
+    /** With three nodes, a third of the limit lets the backlog grow from about 80 % until it reaches the limit. */
     private static final int FAILOVER_HEADROOM_DIVISOR = 3;
 
     private static final long WAITING_BYTES_MIN = 8 << 20;
@@ -116,7 +116,8 @@ final class DiskLimit {
         return Math.min(bytesMax(), volumeBytes());
     }
 
-    private long volumeBytes() {
+    /** Returns the size of the messages that fit on the volume. */
+    long volumeBytes() {
         return Math.max(0, space.spareBytes() + queueFileBytes) / FILE_PERCENT * 100;
     }
 

@@ -5,7 +5,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits eviction from disk to what publishes have added since the node's replicas or its limit last changed. Confined
+ * Limits eviction to what publishes have added since the node's replicas or its limit last changed. Confined
  * to the maintenance thread, except for {@link #isSuspended}.
  *
  * <p>The backlog is the size of the waiting messages on disk and in memory, so a spill does not add to it.
@@ -31,13 +31,13 @@ final class EvictionAllowance {
     }
 
     /** Suspends eviction if new replicas or a new limit have put the node far above the limit. */
-    void reassess(long diskBytes, long bytesMax) {
-        boolean over = diskBytes > bytesMax / 100 * TOLERANCE_PERCENT;
+    void reassess(long usedBytes, long bytesMax) {
+        boolean over = usedBytes > bytesMax / 100 * TOLERANCE_PERCENT;
         if (over && !suspended) {
             LOG.warn(
-                    "existing queues exceed their limit, using the rest of the volume instead of evicting; bytes={}"
-                            + " storage.max-size={}. Raise the limit, add a node, or let the subscribers catch up",
-                    diskBytes,
+                    "existing queues exceed their limit, and are not evicted; bytes={} limit={}. Raise the limit, add a node,"
+                            + " or let the subscribers catch up",
+                    usedBytes,
                     bytesMax);
         }
         suspended = over;
@@ -49,9 +49,9 @@ final class EvictionAllowance {
     }
 
     /** Follows the queues as they shrink. */
-    void sample(long backlogBytes, long diskBytes, long bytesMax) {
+    void sample(long backlogBytes, long usedBytes, long bytesMax) {
         protectedBytes = Math.min(protectedBytes, backlogBytes);
-        suspended = suspended && diskBytes > bytesMax;
+        suspended = suspended && usedBytes > bytesMax;
     }
 
     /** Returns how many bytes may be evicted now. */

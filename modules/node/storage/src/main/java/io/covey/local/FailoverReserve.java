@@ -34,7 +34,6 @@ public final class FailoverReserve {
     private final long bytesMax;
     private final LongSupplier nodeBytes;
     private final BooleanSupplier spills;
-    private final BooleanSupplier evicts;
 
     /** Each replica's size without the messages that could spill, or {@link #NO_REPLICA}. */
     private final AtomicLongArray unspillable;
@@ -61,20 +60,14 @@ public final class FailoverReserve {
      * @param ceiling the most that the limit and the reserve may take together
      * @param nodeBytes the size of all replicas on this node
      * @param spills whether queued messages can move to disk
-     * @param evicts whether the operator prefers evicting messages to rejecting publishers
+     *
      */
-    FailoverReserve(
-            int partitions,
-            long limit,
-            long ceiling,
-            LongSupplier nodeBytes,
-            BooleanSupplier spills,
-            BooleanSupplier evicts) {
+    FailoverReserve(int partitions, long limit, long ceiling, LongSupplier nodeBytes, BooleanSupplier spills) {
         this.limit = limit;
         this.bytesMax = Math.max(0, ceiling - limit);
         this.nodeBytes = nodeBytes;
         this.spills = spills;
-        this.evicts = evicts;
+
         this.unspillable = new AtomicLongArray(partitions);
         for (int partition = 0; partition < partitions; partition++) {
             unspillable.set(partition, NO_REPLICA);
@@ -181,9 +174,7 @@ public final class FailoverReserve {
         if (heldReplicas <= ownReplicas) {
             return 0;
         }
-        // Eviction from memory pauses during a failover, and would not resume if queues had outgrown the limit by then.
-        long covered = !spills.getAsBoolean() && evicts.getAsBoolean() ? Math.min(total, unspillableBytes()) : total;
-        return Math.min(allowedBytes, covered - ownPart(covered));
+        return Math.min(allowedBytes, total - ownPart(total));
     }
 
     /** Returns whether this size is so far beyond the reserve that even new sessions must be rejected. */

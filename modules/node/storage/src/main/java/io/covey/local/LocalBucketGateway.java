@@ -63,11 +63,6 @@ final class LocalBucketGateway implements BucketGateway {
     }
 
     @Override
-    public long excessBytes(int partition) {
-        return buckets.load().excessBytes(partition);
-    }
-
-    @Override
     public boolean exceedsLimits(int partition) {
         return buckets.load().exceedsLimits(partition);
     }

@@ -4,6 +4,7 @@ import io.covey.bucket.Bucket;
 import io.covey.bucket.chunk.QueuePart;
 import io.covey.bucket.chunk.QueueRead;
 import io.covey.bucket.command.MaintenanceCommand;
+import io.covey.bucket.command.SpaceCommand;
 import io.covey.bucket.queue.RecentLoads.Pending;
 import io.covey.bucket.spill.SpillPlanner;
 import java.util.List;
@@ -140,6 +141,18 @@ final class QueueLoader {
             current.load(partition, new MaintenanceCommand.LoadSpilled(parts), () -> confirmed.complete(true));
         }
         return confirmed;
+    }
+
+    /** Submits an eviction from memory. Completes with whether it has evicted anything. */
+    CompletableFuture<Boolean> execute(int partition, SpaceCommand.EvictQueues evict) {
+        QueueSpill.Submitter current = submitter;
+        CompletableFuture<Boolean> evicted = new CompletableFuture<>();
+        if (current == null) {
+            evicted.complete(false);
+        } else {
+            current.evict(partition, evict, evicted::complete);
+        }
+        return evicted;
     }
 
     void close() {

@@ -7,6 +7,8 @@ import io.covey.bucket.batch.MemoryPressure;
 import io.covey.bucket.batch.ReplicationStep;
 import io.covey.bucket.batch.Spill;
 import io.covey.bucket.command.MaintenanceCommand;
+import io.covey.bucket.command.SpaceCommand;
+import io.covey.bucket.share.Shortage;
 import io.covey.storage.chunk.ChunkStore;
 import io.covey.storage.chunk.ChunkSupplier;
 import io.covey.storage.chunk.PartitionChunks;
@@ -24,8 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a node's long queues on disk. The host of the buckets calls it around each batch, on the partition's thread;
- * the other methods are thread-safe. Its threads start when the first message is on disk, or if the
- * volume is nearly full.
+ * the other methods are thread-safe. Its maintenance starts with the first backlog, and its other threads when the first message
+ * is on disk, or if the volume is nearly full.
  */
 public final class QueueSpill implements AutoCloseable {
     /** A backup accepts this many times the unwritten chunks of an owner, since it cannot postpone a spill. */
@@ -36,6 +38,12 @@ public final class QueueSpill implements AutoCloseable {
 
     /** A spill copies its messages, so a bucket that waits for the disk stops at this fraction of the node's account. */
     private static final int SPILL_DIVISOR = 8;
+
+    /** A bucket with this much waiting in memory may be near a limit, so the maintenance starts. */
+    private static final int WATCHED_BYTES = 4 << 10;
+
+    /** Sinks that keep up still get this fraction of a limit that other queues have filled. */
+    private static final int SINK_DIVISOR = 32;
 
     private static final Logger LOG = LoggerFactory.getLogger(QueueSpill.class);
 
@@ -51,24 +59,36 @@ public final class QueueSpill implements AutoCloseable {
     private final DiskLimit limit;
     private final ReplicaShare share;
     private final DiskBudget budget;
+    private final QueueSpaces spaces;
     private final SpillMaintenance maintenance;
     private final ChunkCopier copier;
     private final SpaceReclaimer reclaimer;
     private final Semaphore overBudget = new Semaphore(0);
     private final List<Thread> threads = new ArrayList<>();
+    private volatile boolean watching;
     private volatile boolean started;
     private volatile boolean closed;
     private volatile boolean full;
+    private volatile @Nullable Submitter incarnation;
+
+    /** Whether the nodes reject only the publishes for large queues, so that the limit need not reject all. */
+    private volatile boolean selective;
 
     /** Confined to the maintenance thread. */
     private boolean measured;
 
     private Consumer<Boolean> onFull = now -> {};
 
-    /** Submits loaded messages through the lanes of one incarnation of the node. */
+    /** The access to the lanes and the peers of one incarnation of the node. */
     public interface Submitter {
         /** @param confirmed runs once the bucket has confirmed the command, unless the incarnation ends first */
         void load(int partition, MaintenanceCommand.LoadSpilled command, Runnable confirmed);
+
+        /** @param done receives whether anything was evicted, unless the incarnation ends first */
+        void evict(int partition, SpaceCommand.EvictQueues command, Consumer<Boolean> done);
+
+        /** Announces this node's nearly full limits. Returns whether all nodes enforce them. */
+        boolean announce(List<Shortage> shortages);
     }
 
     /** The body of a background thread's loop. */
@@ -99,10 +119,12 @@ public final class QueueSpill implements AutoCloseable {
         share = new ReplicaShare(partitionCount, host, load);
         load.reportTo(share);
         load.measureChunks(store::unwrittenHeapBytes);
-        maintenance = new SpillMaintenance(host, partitions, policy, loader, budget, load, share);
+        spaces = new QueueSpaces(partitions, limit, load, share, this::isActive);
+        maintenance =
+                new SpillMaintenance(host, partitions, policy, loader, budget, load, share, spaces, this::announce);
         copier = new ChunkCopier(store, partitions, reader, settings, limit, host);
         reclaimer = new SpaceReclaimer(store, partitions, settings.maintenanceMillis());
-        load.evictUnless(this::isActive);
+        load.followQueues(this::isActive, maintenance::hasNothingToEvict);
         // One busy partition can write gigabytes of log while compaction waits for the ticks of the idle ones.
         journal.onSnapshotNeeded(partition -> {
             var unused = host.onReplica(partition, replica -> {
@@ -127,9 +149,14 @@ public final class QueueSpill implements AutoCloseable {
         return limit.bytesMax();
     }
 
-    /** Returns the size of the distinct messages that the cluster could hold if all nodes had this node's limit. */
+    /**
+     * Returns the size of the distinct messages that sinks could hold if all nodes were like this one. Other queues that
+     * are not evicted leave them less.
+     */
     public long clusterDiskLimit() {
-        return (long) (limit.bytesMax() * host.layout().growth(1));
+        long bytesMax = limit.bytesMax();
+        return (long) (Math.max(bytesMax / SINK_DIVISOR, bytesMax - maintenance.sessionBytes())
+                * host.layout().growth(1));
     }
 
     /** Changes {@code storage.max-size}; 0 selects a share of the volume. Lowering it evicts nothing. */
@@ -138,8 +165,10 @@ public final class QueueSpill implements AutoCloseable {
     }
 
     /** Connects the node's current incarnation. */
-    public void attach(Submitter incarnation) {
-        loader.attach(incarnation);
+    public void attach(Submitter current) {
+        incarnation = current;
+        loader.attach(current);
+        selective = current.announce(List.of());
         // The budgets of sinks derive from the limit, so it must recover even if nothing spills.
         if (limit.isSqueezed()
                 || IntStream.range(0, partitions.size())
@@ -148,7 +177,14 @@ public final class QueueSpill implements AutoCloseable {
         }
     }
 
-    /** Returns whether this node moves messages to disk when memory runs low, instead of evicting them. */
+    private void announce(List<Shortage> shortages) {
+        Submitter current = incarnation;
+        if (current != null) {
+            selective = current.announce(shortages);
+        }
+    }
+
+    /** Returns whether this node moves messages to disk when memory runs low. */
     private boolean isActive() {
         return settings.enabled() && store.state() != ChunkStore.State.UNAVAILABLE && host.maySpill();
     }
@@ -223,7 +259,11 @@ public final class QueueSpill implements AutoCloseable {
     /** Call it after a batch has been applied and passed to the journal. */
     public void applied(int partition, Bucket bucket, Batch batch, boolean owned) {
         share.applied(batch);
-        policy.track(partition, owned ? bucket.spilled().spillableBytes() : 0);
+        long waiting = bucket.spilled().spillableBytes();
+        policy.track(partition, owned ? waiting : 0);
+        if (waiting >= WATCHED_BYTES) {
+            watchMemory();
+        }
         if (!started) {
             if (bucket.spilled().messages() == 0) {
                 return;
@@ -238,13 +278,24 @@ public final class QueueSpill implements AutoCloseable {
         }
     }
 
+    private void watchMemory() {
+        if (!watching) {
+            watch();
+        } else if (!isActive()) {
+            expedite();
+        }
+    }
+
     private void checkBudget() {
-        if (load.evicts()) {
-            if (load.mayEvict() && overBudget.availablePermits() == 0 && maintenance.isDue()) {
-                overBudget.release();
-            }
-        } else if (maintenance.countedBytes() > budget.bytesMax() != full) {
+        expedite();
+        if (!load.evicts() && !selective && spaces.countedBytes() > budget.bytesMax() != full) {
             reportFull();
+        }
+    }
+
+    private void expedite() {
+        if (overBudget.availablePermits() == 0 && maintenance.isDue()) {
+            overBudget.release();
         }
     }
 
@@ -258,13 +309,13 @@ public final class QueueSpill implements AutoCloseable {
             LOG.error(
                     "{}, rejecting QoS 1 and 2 messages; bytes={} storage.max-size={}. {}, or shorten the queues",
                     reason,
-                    maintenance.liveBytes(),
+                    spaces.liveBytes(),
                     budget.bytesMax(),
                     limit.advice());
         } else {
             LOG.info(
                     "queues on disk are below their limit again or may be evicted, accepting messages; bytes={}",
-                    maintenance.liveBytes());
+                    spaces.liveBytes());
         }
         full = now;
         onFull.accept(now);
@@ -281,9 +332,9 @@ public final class QueueSpill implements AutoCloseable {
         if (maintenance.isFilledBySinks()) {
             return "sinks and dead letters have reached the limit for queues on disk";
         }
-        long bytes = maintenance.countedBytes();
+        long bytes = spaces.countedBytes();
         boolean over = full ? budget.isAboveTarget(bytes) : bytes > budget.bytesMax();
-        return over && !load.evicts() ? "queues on disk have reached their limit" : "";
+        return over && !load.evicts() && !selective ? "queues on disk have reached their limit" : "";
     }
 
     public boolean isVolumeFull() {
@@ -301,10 +352,11 @@ public final class QueueSpill implements AutoCloseable {
         listener.accept(full);
     }
 
-    private synchronized void start() {
-        if (started || closed) {
+    private synchronized void watch() {
+        if (watching || closed) {
             return;
         }
+        watching = true;
         loop("covey-spill", () -> {
             if (!measured) { // the limit dates from the node's start, and the volume may have been freed since
                 measure();
@@ -314,9 +366,16 @@ public final class QueueSpill implements AutoCloseable {
             measure();
             reportFull();
             if (!evicting && overBudget.tryAcquire(settings.maintenanceMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.debug("queues on disk have reached their limit");
+                LOG.debug("queues have grown, checking their limits early");
             }
         });
+    }
+
+    private synchronized void start() {
+        if (started || closed) {
+            return;
+        }
+        watch();
         loop("covey-spill-copy", () -> Thread.sleep(copier.runOnce() ? 0 : settings.maintenanceMillis() / 2));
         loop("covey-spill-compact", () -> {
             reclaimer.runOnce();
@@ -385,7 +444,7 @@ public final class QueueSpill implements AutoCloseable {
     public SpillStatistics statistics() {
         return new SpillStatistics(
                 partitions.stream().mapToLong(SpilledPartition::ownedMessages).sum(),
-                maintenance.liveBytes(),
+                spaces.liveBytes(),
                 hasDisk ? limit.bytesMax() : 0,
                 hasDisk ? limit.warningBytes(host.layout()) : 0,
                 reclaimer.fileBytes(),
@@ -395,7 +454,8 @@ public final class QueueSpill implements AutoCloseable {
                         .filter(each -> each.missingMessages() > 0)
                         .count(),
                 copier.stalled(),
-                budget.largest());
+                budget.largest(),
+                maintenance.forecasts());
     }
 
     /** Makes the statistics about missing messages current. Blocks on the partition threads; false on timeout. */

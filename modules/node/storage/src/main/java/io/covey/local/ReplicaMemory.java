@@ -55,6 +55,12 @@ final class ReplicaMemory implements StoredMemory {
         return held - stored + Math.min(stored + displacedBy(connectionBytes()), bytesMax - reserveBytes());
     }
 
+    /** Splits {@link #levelForMessages} into the messages and what they may take. */
+    MessageMemory messages(long held) {
+        long messages = held - Math.min(held, ownPart(state.bytes()));
+        return new MessageMemory(messages, Math.max(1, bytesMax - (levelForMessages(held) - messages)));
+    }
+
     /** Returns how much of the replicas' limit the connections and their buffers take. */
     long displacedBytes() {
         return displacedBy(connectionBytes() + account.unstoredBytes(MemoryKind.BUFFERS));

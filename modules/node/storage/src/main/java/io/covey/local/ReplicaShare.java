@@ -25,15 +25,7 @@ final class ReplicaShare {
     private final BucketMemoryTracker load;
     private final AtomicBoolean published = new AtomicBoolean();
     private volatile long arrivedAtNanos;
-    private volatile Memory memory = Memory.NORMAL;
-
-    private enum Memory {
-        NORMAL,
-        /** A replica has arrived, and nothing was published to the balanced cluster since. */
-        ARRIVED,
-        /** The replicas exceeded the memory limit before anything was published. */
-        OVER_LIMIT
-    }
+    private volatile boolean inherited;
 
     ReplicaShare(int partitions, SpillHost host, BucketMemoryTracker load) {
         this.buckets = new AtomicReferenceArray<>(partitions);
@@ -53,7 +45,7 @@ final class ReplicaShare {
     private synchronized void arrived(Bucket bucket, int partition) {
         if (bucket.statistics().queues().messages() > 0) {
             arrivedAtNanos = System.nanoTime();
-            memory = Memory.ARRIVED;
+            inherited = true;
             published.set(false);
             provisional.add(partition);
         }
@@ -61,11 +53,11 @@ final class ReplicaShare {
 
     /** Records a batch that a replica has applied. */
     void applied(Batch batch) {
-        if ((memory != Memory.NORMAL || !published.get()) && hasPublish(batch)) {
+        if (!published.get() && hasPublish(batch)) {
             published.set(true);
-            if (memory != Memory.NORMAL && isBalanced()) {
-                resumeMemoryEviction();
-            }
+        }
+        if (inherited && provisional.isEmpty() && load.bytes() < load.bytesMax()) {
+            inherited = false;
         }
     }
 
@@ -85,20 +77,13 @@ final class ReplicaShare {
         return false;
     }
 
-    private synchronized void resumeMemoryEviction() {
-        if (memory != Memory.NORMAL && isBalanced()) {
-            boolean over = memory == Memory.ARRIVED ? load.bytes() >= load.bytesMax() : load.isAboveLowWatermark();
-            memory = over ? Memory.OVER_LIMIT : Memory.NORMAL;
-        }
-    }
-
     private boolean isBalanced() {
         return host.layout().wasBalancedAfter(arrivedAtNanos);
     }
 
-    /** Returns whether a lack of memory may be due to arrived replicas, so that it must not evict. */
-    boolean protectsMemory() {
-        return memory != Memory.NORMAL;
+    /** Returns whether a lack of memory may be due to replicas that have arrived with a backlog. */
+    boolean isMemoryInherited() {
+        return inherited;
     }
 
     /** Returns whether a message was published since the last call. */

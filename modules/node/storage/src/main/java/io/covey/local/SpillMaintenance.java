@@ -2,15 +2,17 @@ package io.covey.local;
 
 import io.covey.bucket.Bucket;
 import io.covey.bucket.chunk.QueueRead;
+import io.covey.bucket.command.SpaceCommand;
+import io.covey.bucket.share.BlockForecast;
+import io.covey.bucket.share.Shortage;
+import io.covey.bucket.share.SpaceUse;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -18,17 +20,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The periodic work on this node's spilled queues: finds expired messages, deletes garbage, and enforces the disk
- * budget. A backup evicts too, because its disk may be fuller than the owner's. Confined to one thread.
+ * The periodic work on this node's queues: finds expired messages, deletes garbage, and enforces the limits
+ * of {@link QueueSpaces}. A backup does that too, because it may be fuller than the owner. Confined to one thread.
  */
 final class SpillMaintenance {
-    private static final long TIMEOUT_SECONDS = 5;
 
     /** How long eviction may delay the other work. */
     private static final long EVICTION_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
-    /** A large fleet is searched for its largest queues about once a minute, and a small one in every round. */
-    private static final long LISTING_NANOS_PER_QUEUE = 1_000_000;
+    /** The next round starts early when this fraction of the least free space is gone. */
+    private static final int FREE_DIVISOR = 8;
+
+    /** The least growth that starts a round early, as a fraction of a limit. */
+    private static final int STEP_DIVISOR = 256;
 
     private static final Logger LOG = LoggerFactory.getLogger(SpillMaintenance.class);
 
@@ -39,16 +43,22 @@ final class SpillMaintenance {
     private final DiskBudget budget;
     private final BucketMemoryTracker load;
     private final ReplicaShare share;
+    private final QueueSpaces spaces;
+    private final QueueScanner scanner;
+    private final ShortageMonitor monitor;
+    private final Consumer<List<Shortage>> shortages;
     private final EvictionAllowance allowance = new EvictionAllowance();
 
     /** The size of each replica's waiting messages, on disk and in memory, at its last review. */
     private final long[] backlogs;
 
-    private long nextListingNanos = System.nanoTime();
     private long knownBytesMax;
     private long knownArrivalNanos;
     private boolean degraded;
     private volatile boolean filledBySinks;
+    private volatile long dueAtBytes = Long.MAX_VALUE;
+    private volatile long sessionBytes;
+    private volatile boolean nothingToEvict;
     private boolean evicting;
 
     SpillMaintenance(
@@ -58,7 +68,9 @@ final class SpillMaintenance {
             QueueLoader loader,
             DiskBudget budget,
             BucketMemoryTracker load,
-            ReplicaShare share) {
+            ReplicaShare share,
+            QueueSpaces spaces,
+            Consumer<List<Shortage>> shortages) {
         this.host = host;
         this.partitions = partitions;
         this.policy = policy;
@@ -66,28 +78,12 @@ final class SpillMaintenance {
         this.budget = budget;
         this.load = load;
         this.share = share;
+        this.spaces = spaces;
+        this.shortages = shortages;
+        this.scanner = new QueueScanner(host, spaces, partitions.size());
+        this.monitor = new ShortageMonitor(scanner, load, partitions.size());
         this.backlogs = new long[partitions.size()];
         this.knownBytesMax = budget.nominalBytesMax();
-    }
-
-    /** Returns the size of the messages in this node's replicas. Thread-safe. */
-    long liveBytes() {
-        long bytes = 0;
-        for (SpilledPartition partition : partitions) {
-            bytes += partition.liveBytes();
-        }
-        return bytes;
-    }
-
-    /** Returns the part of {@link #liveBytes} that counts towards the limit. Thread-safe. */
-    long countedBytes() {
-        long bytes = 0;
-        for (int partition = 0; partition < partitions.size(); partition++) {
-            bytes += share.isProvisional(partition)
-                    ? 0
-                    : partitions.get(partition).liveBytes();
-        }
-        return bytes;
     }
 
     private long backlogBytes() {
@@ -97,9 +93,28 @@ final class SpillMaintenance {
                 .sum();
     }
 
-    /** Returns whether publishes have exceeded the limit, so that the next round should not wait. Thread-safe. */
+    /** Returns whether the queues have grown so much that the next round should not wait. Thread-safe. */
     boolean isDue() {
-        return share.hasPublished() && !allowance.isSuspended() && countedBytes() > budget.bytesMax();
+        return spaces.totalBytes() >= dueAtBytes
+                || (load.mayEvict()
+                        && share.hasPublished()
+                        && !allowance.isSuspended()
+                        && spaces.countedBytes() > budget.bytesMax());
+    }
+
+    /** Returns whether the last round has left a limit exceeded, although it may evict. Thread-safe. */
+    boolean hasNothingToEvict() {
+        return nothingToEvict;
+    }
+
+    /** Returns how much of a nearly full disk limit the queues that are not sinks take, or 0. Thread-safe. */
+    long sessionBytes() {
+        return sessionBytes;
+    }
+
+    /** Returns the queues that block their topics, or soon will. Thread-safe. */
+    List<BlockForecast> forecasts() {
+        return monitor.forecasts();
     }
 
     /** Returns whether the queues of sinks, which cannot be evicted, take up the limit. Thread-safe. */
@@ -110,6 +125,7 @@ final class SpillMaintenance {
     /** Does one round. Returns whether eviction has more to do immediately. */
     boolean runOnce() throws InterruptedException {
         long begun = System.nanoTime();
+        dueAtBytes = Long.MAX_VALUE;
         // Read before the backlogs are measured, so that a new limit protects everything that was published before it.
         // A limit that shrinks with the stored state protects nothing, because the volume would fill.
         long bytesMax = budget.nominalBytesMax();
@@ -118,19 +134,43 @@ final class SpillMaintenance {
             current &= review(partition);
         }
         updateAllowance(bytesMax, current && share.admit(partitions, begun));
-        budget.sample(liveBytes(), System.nanoTime());
-        boolean nearlyFull = budget.isNearlyFull(liveBytes());
-        if (nearlyFull && System.nanoTime() - nextListingNanos >= 0) {
-            List<DiskBudget.Queue> largest = queues(true);
-            budget.warn(liveBytes(), largest);
-            nextListingNanos = System.nanoTime() + LISTING_NANOS_PER_QUEUE * largest.size();
+        long totalBytes = spaces.totalBytes();
+        List<SpaceUse> all = measure();
+        long liveBytes = spaces.liveBytes();
+        budget.sample(liveBytes, System.nanoTime());
+        boolean nearlyFull = budget.isNearlyFull(liveBytes);
+        List<SpaceUse> atRisk = monitor.sample(
+                all.stream().filter(space -> !spaces.evicts(space)).toList());
+        if ((nearlyFull || !atRisk.isEmpty()) && scanner.isDue()) {
+            List<EvictionOrder.Queue> largest = scanner.scan();
+            if (nearlyFull) {
+                budget.warn(liveBytes, largest);
+            }
         }
-        List<DiskBudget.Queue> queues = nearlyFull || budget.isAboveTarget(countedBytes()) ? queues(false) : List.of();
-        filledBySinks = budget.isAboveTarget(counted(queues).stream()
-                .filter(queue -> !queue.isEvictable())
-                .mapToLong(queue -> queue.summary().diskBytes())
-                .sum());
+        shortages.accept(monitor.divide(atRisk));
+        dueAtBytes = totalBytes + all.stream().mapToLong(this::stepOf).min().orElseThrow();
+        monitor.forecast(atRisk);
+        measureSinks(!spaces.isInMemory() && (nearlyFull || budget.isAboveTarget(spaces.countedBytes())));
         return evictExcess();
+    }
+
+    private long stepOf(SpaceUse space) {
+        long free = (spaces.evicts(space) ? QueueSpaces.evictionBytes(space) : space.bytesMax()) - space.bytes();
+        return Math.max(1, Math.max(free / FREE_DIVISOR, space.bytesMax() / STEP_DIVISOR));
+    }
+
+    private void measureSinks(boolean nearlyFull) throws InterruptedException {
+        long kept = 0;
+        long ofSinks = 0;
+        for (EvictionOrder.Queue queue : nearlyFull ? scanner.firstSlices() : List.<EvictionOrder.Queue>of()) {
+            if (!queue.isEvictable() && !share.isProvisional(queue.partition())) {
+                kept += queue.summary().diskBytes();
+                ofSinks += queue.summary().queue().group() ? 0 : queue.summary().diskBytes();
+            }
+        }
+        // A group that is declared to reject stops at its fair share, unless the node evicts.
+        filledBySinks = budget.isAboveTarget(load.evicts() ? kept : ofSinks);
+        sessionBytes = nearlyFull && !load.evicts() ? Math.max(0, spaces.countedBytes() - ofSinks) : 0;
     }
 
     private void updateAllowance(long bytesMax, boolean admitted) {
@@ -139,31 +179,58 @@ final class SpillMaintenance {
         if (share.takePublished()) {
             allowance.published(System.nanoTime());
         }
+        long usedBytes = spaces.isInMemory() ? load.messagesOfNode().bytes() : spaces.countedBytes();
+        long usableBytes = spaces.isInMemory() ? load.messagesOfNode().bytesMax() : bytesMax;
         boolean tightened = admitted || bytesMax < knownBytesMax;
         if (tightened || arrival != knownArrivalNanos || degradedNow != degraded) {
             allowance.protect(backlogBytes());
         }
         if (tightened) {
-            allowance.reassess(countedBytes(), bytesMax);
+            allowance.reassess(usedBytes, usableBytes);
         }
-        allowance.sample(backlogBytes(), countedBytes(), bytesMax);
+        allowance.sample(backlogBytes(), usedBytes, usableBytes);
         knownBytesMax = bytesMax;
         knownArrivalNanos = arrival;
         degraded = degradedNow;
     }
 
     private boolean evictExcess() throws InterruptedException {
-        evicting = load.mayEvict() && (chargedBytes() > budget.bytesMax() || evicting);
         long begun = System.nanoTime();
+        boolean progressed = false;
+        evicting = load.mayEvict() && (evicting || isAnyExceeded());
         while (evicting && System.nanoTime() - begun < EVICTION_NANOS_MAX) {
             long allowed = allowance.bytes(backlogBytes(), System.nanoTime());
-            evicting = allowed > 0 && budget.isAboveTarget(chargedBytes()) && evict(allowed);
+            evicting = false;
+            for (SpaceUse space : allowed > 0 ? exceeding() : List.<SpaceUse>of()) {
+                if (evict(space, allowed)) {
+                    evicting = true;
+                    break; // the other limits have changed
+                }
+            }
+            progressed |= evicting;
         }
+        nothingToEvict = !progressed && isAnyExceeded();
         return evicting;
     }
 
+    private boolean isAnyExceeded() {
+        return measure().stream()
+                .anyMatch(space -> spaces.evicts(space) && space.bytes() > QueueSpaces.evictionBytes(space));
+    }
+
+    /** Returns the limits for which an eviction continues. */
+    private List<SpaceUse> exceeding() {
+        return measure().stream()
+                .filter(space -> spaces.evicts(space) && orderFor(space).isAboveTarget(space.bytes()))
+                .toList();
+    }
+
+    private static EvictionOrder orderFor(SpaceUse space) {
+        return new EvictionOrder(QueueSpaces.evictionBytes(space));
+    }
+
     /** The replicas of a missing node also take memory, which pushes that much of this node's own share to disk. */
-    private long chargedBytes() {
+    private List<SpaceUse> measure() {
         long displaced = 0;
         for (int partition = 0; degraded && partition < backlogs.length; partition++) {
             displaced += share.isProvisional(partition)
@@ -171,13 +238,7 @@ final class SpillMaintenance {
                             0, backlogs[partition] - partitions.get(partition).liveBytes())
                     : 0;
         }
-        return countedBytes() - displaced;
-    }
-
-    private List<DiskBudget.Queue> counted(List<DiskBudget.Queue> queues) {
-        return queues.stream()
-                .filter(queue -> !share.isProvisional(queue.partition()))
-                .toList();
+        return spaces.measure(displaced);
     }
 
     /** Compares each bucket with its chunks. Returns false if a partition did not respond. Thread-safe. */
@@ -230,57 +291,25 @@ final class SpillMaintenance {
         return sizes != null;
     }
 
-    /** @param all false to read only the first slice of each bucket, which has all queues that cannot be evicted */
-    private List<DiskBudget.Queue> queues(boolean all) throws InterruptedException {
-        List<DiskBudget.Queue> queues = new ArrayList<>();
-        for (int partition = 0; partition < partitions.size(); partition++) {
-            Integer slices = all
-                    ? on(
-                            partition,
-                            replica -> replica == null
-                                    ? 0
-                                    : replica.bucket().spilled().summarySlices())
-                    : Integer.valueOf(1);
-            List<DiskBudget.Queue> found = new ArrayList<>();
-            for (int slice = 0; slices != null && slice < slices; slice++) {
-                found.addAll(queues(partition, slice));
-            }
-            queues.addAll(DiskBudget.shortlist(found));
-        }
-        return queues;
-    }
-
-    private List<DiskBudget.Queue> queues(int partition, int slice) throws InterruptedException {
-        List<DiskBudget.Queue> found = on(
-                partition,
-                replica -> replica == null
-                        ? List.of()
-                        : replica.bucket().spilled().summaries(slice).stream()
-                                .map(summary -> new DiskBudget.Queue(partition, summary))
-                                .toList());
-        return found == null ? List.of() : found;
-    }
-
     /** Returns whether a bucket has confirmed an eviction. */
-    private boolean evict(long allowedBytes) throws InterruptedException {
-        List<DiskBudget.Victim> selected = budget.victims(chargedBytes(), allowedBytes, counted(queues(true)));
+    private boolean evict(SpaceUse space, long allowedBytes) throws InterruptedException {
+        List<EvictionOrder.Queue> queues = scanner.scan().stream()
+                .filter(queue -> space.partitions().get(queue.partition()) && !share.isProvisional(queue.partition()))
+                .toList();
+        List<EvictionOrder.Victim> selected = orderFor(space).victims(space.bytes(), allowedBytes, queues);
         if (budget.nominalBytesMax() != knownBytesMax) {
             return false; // the allowance is for another limit
         }
-        Map<Integer, List<DiskBudget.Victim>> victims = selected.stream()
-                .collect(Collectors.groupingBy(DiskBudget.Victim::partition, TreeMap::new, Collectors.toList()));
+        Map<Integer, List<EvictionOrder.Victim>> victims = selected.stream()
+                .collect(Collectors.groupingBy(EvictionOrder.Victim::partition, TreeMap::new, Collectors.toList()));
         // All partitions evict concurrently, because each command may wait behind publishes in its lane.
         Map<Integer, CompletableFuture<Boolean>> pending = new TreeMap<>();
-        for (Map.Entry<Integer, List<DiskBudget.Victim>> entry : victims.entrySet()) {
-            List<QueueRead> reads = on(
-                    entry.getKey(), replica -> replica == null ? List.of() : plan(replica.bucket(), entry.getValue()));
-            if (reads != null) {
-                pending.put(entry.getKey(), loader.execute(entry.getKey(), reads));
-            }
+        for (Map.Entry<Integer, List<EvictionOrder.Victim>> entry : victims.entrySet()) {
+            pending.put(entry.getKey(), execute(entry.getKey(), entry.getValue(), space));
         }
         boolean evicted = false;
         for (Map.Entry<Integer, CompletableFuture<Boolean>> entry : pending.entrySet()) {
-            if (Boolean.TRUE.equals(await(entry.getValue()))) {
+            if (Boolean.TRUE.equals(QueueScanner.await(entry.getValue()))) {
                 evicted = true;
                 review(entry.getKey());
             }
@@ -288,7 +317,22 @@ final class SpillMaintenance {
         return evicted;
     }
 
-    private List<QueueRead> plan(Bucket bucket, List<DiskBudget.Victim> victims) {
+    private CompletableFuture<Boolean> execute(int partition, List<EvictionOrder.Victim> victims, SpaceUse space)
+            throws InterruptedException {
+        if (space.limit().equals(QueueSpaces.DISK_LIMIT)) {
+            List<QueueRead> reads = scanner.ofBucket(partition, List.of(), bucket -> plan(bucket, victims));
+            return loader.execute(partition, reads == null ? List.of() : reads);
+        }
+        return loader.execute(
+                partition,
+                new SpaceCommand.EvictQueues(
+                        victims.stream()
+                                .map(victim -> new SpaceCommand.EvictQueues.Victim(victim.queue(), victim.queueBytes()))
+                                .toList(),
+                        space.limit().equals(QueueSpaces.BUCKET_LIMIT) ? load.bucketBytesMax() : 0));
+    }
+
+    private List<QueueRead> plan(Bucket bucket, List<EvictionOrder.Victim> victims) {
         return victims.stream()
                 .flatMap(victim -> bucket
                         .spilled()
@@ -298,19 +342,6 @@ final class SpillMaintenance {
     }
 
     private <T> @Nullable T on(int partition, SpillHost.ReplicaTask<T> task) throws InterruptedException {
-        return await(host.onReplica(partition, task));
-    }
-
-    /** Returns null if the partition is unavailable. The next round tries again. */
-    private static <T> @Nullable T await(CompletableFuture<T> result) throws InterruptedException {
-        try {
-            return result.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        } catch (TimeoutException busy) {
-            LOG.debug("a partition did not respond in time to the maintenance of its queues");
-            return null;
-        } catch (ExecutionException failure) {
-            LOG.warn("the maintenance of a partition's queues failed, retrying", failure.getCause());
-            return null;
-        }
+        return QueueScanner.await(host.onReplica(partition, task));
     }
 }

@@ -1,5 +1,6 @@
 package io.covey.local;
 
+import io.covey.bucket.share.BlockForecast;
 import io.covey.bucket.spill.SpillPlanner;
 import java.util.List;
 
@@ -14,6 +15,7 @@ import java.util.List;
  * @param missingMessages the messages that this node has yet to copy from other nodes
  * @param stalledPartitions the partitions with missing messages that no reachable node has
  * @param largest the largest queues, while the node is above the warning threshold
+ * @param forecasts the queues that block their topics, or soon will, also in memory
  */
 public record SpillStatistics(
         long ownedMessages,
@@ -25,10 +27,11 @@ public record SpillStatistics(
         long missingMessages,
         int incompletePartitions,
         int stalledPartitions,
-        List<SpillPlanner.Summary> largest) {
+        List<SpillPlanner.Summary> largest,
+        List<BlockForecast> forecasts) {
 
     /** The statistics of a node that has no messages on disk and no limit for them. */
-    public static final SpillStatistics NONE = new SpillStatistics(0, 0, 0, 0, 0, -1, 0, 0, 0, List.of());
+    public static final SpillStatistics NONE = new SpillStatistics(0, 0, 0, 0, 0, -1, 0, 0, 0, List.of(), List.of());
 
     public boolean isNearlyFull() {
         return bytesMax > 0 && bytes >= warningBytes;

@@ -104,52 +104,21 @@ class BucketLoadTest {
     }
 
     @Test
-    void roomIsWantedBeforeThereIsNone() {
+    void messagesMayExceedTheLimitOnlyWhileAnEvictionCatchesUp() {
+        AtomicBoolean exhausted = new AtomicBoolean();
+        load.followQueues(() -> false, exhausted::get);
         queueOf("c");
-        run(new Command.Append(message(15_000), "p", null));
+        run(new Command.Append(message(19_500), "p", null));
         load.applied(0, bucket);
-        assertThat(load.excessBytes(0)).isZero();
-
-        run(new Command.Append(message(2_500), "p", null));
-        load.applied(0, bucket);
-        assertThat(load.excessBytes(0))
-                .as("down to 80 % of what one bucket may hold")
-                .isEqualTo(bucket.statistics().bytes() - 16_000);
-        load.replicated(0, bucket);
-        assertThat(load.excessBytes(0))
-                .as("that of a backup is its owner's affair")
-                .isZero();
-    }
-
-    @Test
-    void roomOnTheNodeIsMadeByAllBucketsInProportion() {
-        queueOf("c");
-        run(new Command.Append(message(12_000), "p", null));
-        load.applied(0, bucket);
-        load.applied(1, bucket);
-        assertThat(load.excessBytes(0)).isZero();
-
-        load.replicated(2, bucket);
-
-        assertThat(load.excessBytes(0)).isBetween(load.bytes() / 3 - 32_000 / 3 - 2, load.bytes() / 3 - 32_000 / 3 + 2);
-        load.applied(0, new Bucket(new BucketLimits(2, 1 << 20, 1 << 20, 2)));
-        assertThat(load.excessBytes(0)).as("nothing waits there").isZero();
-    }
-
-    @Test
-    void nearTheLimitsMessagesOfAbsentSessionsGiveWay() {
-        queueOf("c");
-        run(new Command.Append(message(17_500), "p", null));
-        load.applied(0, bucket);
-
-        assertThat(load.pressure(0)).as("this bucket is nearly full").isEqualTo(MemoryPressure.TIGHT);
-        assertThat(load.pressure(1)).isEqualTo(MemoryPressure.ALL);
         load.replicated(1, bucket);
+        assertThat(load.bytes()).isBetween(40_000L, 44_999L);
+
+        assertThat(load.pressure(0)).isEqualTo(MemoryPressure.ALL);
+        exhausted.set(true);
+        assertThat(load.pressure(0)).isEqualTo(MemoryPressure.SESSIONS);
+        exhausted.set(false);
         load.replicated(2, bucket);
-        assertThat(load.pressure(1)).as("the node is full").isEqualTo(MemoryPressure.NOTHING);
-        load.replicated(2, new Bucket(new BucketLimits(2, 1 << 20, 1 << 20, 2)));
-        assertThat(load.bytes()).isBetween(36_000L, 39_999L);
-        assertThat(load.pressure(2)).as("the node is nearly full").isEqualTo(MemoryPressure.TIGHT);
+        assertThat(load.pressure(0)).isEqualTo(MemoryPressure.NOTHING);
     }
 
     @Test
@@ -182,18 +151,18 @@ class BucketLoadTest {
         load.applied(0, bucket);
         assertThat(load.limits()).isEqualTo(one.withoutDrops());
         assertThat(load.exceedsLimits(0)).isFalse();
-        assertThat(load.excessBytes(0)).isZero();
+        assertThat(load.mayEvict()).isFalse();
 
         known.set(true);
         load.applied(0, bucket);
         assertThat(load.limits()).isEqualTo(one);
         assertThat(load.exceedsLimits(0)).isTrue();
-        assertThat(load.excessBytes(0)).isPositive();
+        assertThat(load.mayEvict()).isTrue();
 
         load.setLimits(BucketLimits.DEFAULT, false);
         load.applied(0, bucket);
         assertThat(load.exceedsLimits(0)).isFalse();
-        assertThat(load.excessBytes(0)).isZero();
+        assertThat(load.mayEvict()).isFalse();
     }
 
     @Test

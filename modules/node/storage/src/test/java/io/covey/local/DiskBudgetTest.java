@@ -21,13 +21,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DiskBudgetTest {
     private final DiskBudget budget =
             new DiskBudget(new DiskLimit(10_000, space(100_000, 100_000), 0), ClusterLayout::standalone);
+    private final EvictionOrder order = new EvictionOrder(10_000);
 
     private static QueueVolume.Space space(long total, long usable) {
         return new QueueVolume.Space(total, usable, 0);
     }
 
-    private static DiskBudget.Queue queue(String name, long offlineSinceMillis, long bytes) {
-        return new DiskBudget.Queue(0, new Summary(new QueueName(name, false), offlineSinceMillis, 1, bytes, bytes));
+    private static EvictionOrder.Queue queue(String name, long offlineSinceMillis, long bytes) {
+        return new EvictionOrder.Queue(0, new Summary(new QueueName(name, false), offlineSinceMillis, 1, bytes, bytes));
     }
 
     @ParameterizedTest
@@ -92,72 +93,72 @@ class DiskBudgetTest {
 
     @Test
     void aQueueAboveHalfOfTheLimitIsEvictedFirstButOnlyDownToHalf() {
-        List<DiskBudget.Queue> queues = List.of(queue("old", 1, 4_900), queue("huge", Summary.CONNECTED, 5_200));
+        List<EvictionOrder.Queue> queues = List.of(queue("old", 1, 4_900), queue("huge", Summary.CONNECTED, 5_200));
 
-        assertThat(budget.victims(10_100, Long.MAX_VALUE, queues))
-                .containsExactly(new DiskBudget.Victim(0, new QueueName("huge", false), 200));
+        assertThat(order.victims(10_100, Long.MAX_VALUE, queues))
+                .containsExactly(new EvictionOrder.Victim(0, new QueueName("huge", false), 200));
     }
 
     @Test
     void onlyTenantsAboveTheirFairShareAreEvicted() { // [tenant isolation]
-        List<DiskBudget.Queue> queues = List.of(
+        List<EvictionOrder.Queue> queues = List.of(
                 queue("oldest", 1, 1_000),
                 queue("$tenants/modest/old", 2, 2_000),
                 queue("$tenants/greedy/a", 3, 3_600),
                 queue("$tenants/greedy/b", 4, 3_600));
 
-        assertThat(budget.victims(10_200, Long.MAX_VALUE, queues))
+        assertThat(order.victims(10_200, Long.MAX_VALUE, queues))
                 .extracting(victim -> victim.queue().name())
                 .containsExactly("$tenants/greedy/a");
     }
 
     @Test
     void theQueueOfASinkIsNeverEvicted() {
-        List<DiskBudget.Queue> queues = List.of(queue("$sink/a/0", 1, 9_000), queue("session", 2, 1_100));
+        List<EvictionOrder.Queue> queues = List.of(queue("$sink/a/0", 1, 9_000), queue("session", 2, 1_100));
 
-        assertThat(budget.victims(10_100, Long.MAX_VALUE, queues))
+        assertThat(order.victims(10_100, Long.MAX_VALUE, queues))
                 .extracting(victim -> victim.queue().name())
                 .containsExactly("session");
     }
 
     @Test
     void hugeQueuesThatShareTheirMessagesAreTrimmedTogetherAndByNoMoreThanTheExcess() {
-        List<DiskBudget.Queue> queues = List.of(queue("old", 1, 1_000), sharing("a"), sharing("b"));
+        List<EvictionOrder.Queue> queues = List.of(queue("old", 1, 1_000), sharing("a"), sharing("b"));
 
-        assertThat(budget.victims(10_100, Long.MAX_VALUE, queues))
+        assertThat(order.victims(10_100, Long.MAX_VALUE, queues))
                 .hasSize(2)
                 .allSatisfy(victim -> assertThat(victim.queueBytes()).isBetween(600L, 700L));
     }
 
     @Test
     void theAudiencesOfOneFilterDoNotAddUpToAHugeQueue() { // [eviction order]
-        List<DiskBudget.Queue> queues = List.of(queue("old", 1, 4_000), log(false), log(true), log(true));
+        List<EvictionOrder.Queue> queues = List.of(queue("old", 1, 4_000), log(false), log(true), log(true));
 
-        assertThat(budget.victims(10_100, Long.MAX_VALUE, queues))
+        assertThat(order.victims(10_100, Long.MAX_VALUE, queues))
                 .extracting(victim -> victim.queue().name())
                 .containsExactly("old");
     }
 
-    private static DiskBudget.Queue log(boolean duplicate) {
-        return new DiskBudget.Queue(
+    private static EvictionOrder.Queue log(boolean duplicate) {
+        return new EvictionOrder.Queue(
                 0, new Summary(QueueName.ofBroadcastLog("firmware"), 2, 1, 4_000, 10, true, false, duplicate));
     }
 
-    private static DiskBudget.Queue sharing(String name) {
-        return new DiskBudget.Queue(0, new Summary(new QueueName(name, false), 2, 9, 10_300, 45));
+    private static EvictionOrder.Queue sharing(String name) {
+        return new EvictionOrder.Queue(0, new Summary(new QueueName(name, false), 2, 9, 10_300, 45));
     }
 
     @Test
     void sessionsAreEvictedByTimeOfflineThenGroupsThenTheLargestConnectedQueues() {
-        List<DiskBudget.Queue> queues = List.of(
+        List<EvictionOrder.Queue> queues = List.of(
                 queue("small", Summary.CONNECTED, 4_000),
                 queue("large", Summary.CONNECTED, 5_000),
                 queue("group", Summary.GROUP_OFFLINE, 300),
                 queue("recent", 2, 200),
                 queue("old", 1, 100));
 
-        assertThat(budget.victims(10_500, Long.MAX_VALUE, queues))
-                .extracting(victim -> victim.queue().name(), DiskBudget.Victim::queueBytes)
+        assertThat(order.victims(10_500, Long.MAX_VALUE, queues))
+                .extracting(victim -> victim.queue().name(), EvictionOrder.Victim::queueBytes)
                 .containsExactly(
                         tuple("old", 1_000L), tuple("recent", 900L), tuple("group", 700L), tuple("large", 400L));
     }
@@ -191,16 +192,16 @@ class DiskBudgetTest {
 
     @Test
     void thePartsOfAGroupCountAsOneQueue() {
-        List<DiskBudget.Queue> queues = new ArrayList<>(List.of(queue("offline", 1, 2_500)));
+        List<EvictionOrder.Queue> queues = new ArrayList<>(List.of(queue("offline", 1, 2_500)));
         for (int part = 1; part <= 4; part++) {
-            queues.add(new DiskBudget.Queue(
+            queues.add(new EvictionOrder.Queue(
                     part, new Summary(QueueName.ofGroup("$share/g/t", part), Summary.CONNECTED, 1, 2_000, 2_000)));
         }
 
         budget.warn(10_500, queues);
 
         assertThat(budget.largest()).extracting(Summary::queueBytes).containsExactly(8_000L, 2_500L);
-        assertThat(budget.victims(10_500, Long.MAX_VALUE, queues))
+        assertThat(order.victims(10_500, Long.MAX_VALUE, queues))
                 .hasSize(4)
                 .allMatch(victim -> victim.queue().group() && victim.queueBytes() == 250);
     }
@@ -220,14 +221,14 @@ class DiskBudgetTest {
     @Test
     void aShortlistOfAFleetHasTheSameVictims() {
         Random random = new Random(1);
-        List<DiskBudget.Queue> all = IntStream.range(0, 9_000)
+        List<EvictionOrder.Queue> all = IntStream.range(0, 9_000)
                 .mapToObj(i -> queue((i % 3 == 0 ? "$tenants/acme/d" : "d") + i, random.nextLong(1L << 40), 1 + i % 2))
                 .toList();
-        List<DiskBudget.Queue> shortlist = DiskBudget.shortlist(all);
+        List<EvictionOrder.Queue> shortlist = EvictionOrder.shortlist(all);
 
         assertThat(shortlist.size()).isLessThan(all.size() / 2);
-        assertThat(budget.victims(13_500, Long.MAX_VALUE, shortlist))
+        assertThat(order.victims(13_500, Long.MAX_VALUE, shortlist))
                 .isNotEmpty()
-                .isEqualTo(budget.victims(13_500, Long.MAX_VALUE, all));
+                .isEqualTo(order.victims(13_500, Long.MAX_VALUE, all));
     }
 }

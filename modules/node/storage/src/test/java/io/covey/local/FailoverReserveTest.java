@@ -27,11 +27,10 @@ class FailoverReserveTest {
 
     private final long[] sizes = new long[PARTITIONS];
     private boolean spills = true;
-    private boolean evicts = true;
     private FailoverReserve reserve = withCeiling(30_000);
 
     private FailoverReserve withCeiling(long bytes) {
-        return new FailoverReserve(PARTITIONS, LIMIT, bytes, this::total, () -> spills, () -> evicts);
+        return new FailoverReserve(PARTITIONS, LIMIT, bytes, this::total, () -> spills);
     }
 
     private long total() {
@@ -125,12 +124,11 @@ class FailoverReserveTest {
     }
 
     @Test
-    void queuesThatAreEvictedFromMemoryDoNotUseTheReserve() {
+    void queuesThatCannotSpillUseTheReserve() {
         spills = false;
         reserve.balanced(OWN);
         hold(PARTITIONS, 600, 100);
-        assertThat(reserve.bytes()).isEqualTo(6_000);
-        evicts = false;
+
         assertThat(reserve.bytes()).isEqualTo(7_000);
     }
 

@@ -11,6 +11,7 @@ import io.covey.bucket.chunk.ChunkRanges;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.DropReport;
 import io.covey.storage.ChunkJournal;
 import io.covey.storage.chunk.PartitionChunks;
 import io.covey.testkit.GatewayResponse;
@@ -174,7 +175,7 @@ class QueueSpillTest {
         }
         assertThat(node.attempt(0, batch)).isInstanceOf(GatewayResponse.Unknown.class);
         assertThat(node.load.bytes()).isBetween(MEMORY_BYTES / 2, MEMORY_BYTES);
-        assertThat(node.load.excessBytes(0)).isZero();
+        assertThat(node.drops).isEmpty();
 
         journal.resume();
         node.confirm(0, batch);
@@ -362,20 +363,45 @@ class QueueSpillTest {
         long bytes = before.load.bytes();
         stop();
 
-        SpillingNode over = start(SpillSettings.OFF, bytes / 135 * 100, true);
+        SpillSettings inMemory =
+                SpillSettings.builder().maintenanceMillis(MAINTENANCE_MILLIS).build();
+        SpillingNode over = start(inMemory, bytes / 135 * 100, true);
         for (Command append : SpillingNode.appends("a", 1_000)) {
             over.attempt(0, over.batch(0, List.of(append)));
         }
+        pause(over);
         assertThat(over.load.pressure(0)).isEqualTo(MemoryPressure.SESSIONS);
-        assertThat(over.load.excessBytes(0)).isZero();
         assertThat(over.drops).isEmpty();
         stop();
 
-        SpillingNode near = start(SpillSettings.OFF, bytes / 92 * 100, true);
-        near.confirm(0, new Command.Tick());
-        assertThat(near.load.excessBytes(0)).isZero();
+        SpillingNode near = start(inMemory, bytes / 92 * 100, true);
+        pause(near);
+        assertThat(near.drops).isEmpty();
         near.publish(0, "a", 1_000, 1_050);
-        assertThat(near.load.excessBytes(0)).isPositive();
+        near.await(() -> near.dropped("a", DropReport.Cause.EVICTED_FOR_NODE) > 0);
+    }
+
+    @Test
+    void memoryIsEvictedInTheSameOrderAsTheDisk() {
+        SpillingNode node = start(
+                SpillSettings.builder().maintenanceMillis(MAINTENANCE_MILLIS).build(), 2_000_000, true);
+        node.subscribe(1, "abandoned");
+        node.subscribe(0, "recent");
+        node.subscribe(0, "latest");
+        node.publish(0, "recent", 0, 650);
+        node.publish(1, "abandoned", 0, 650);
+        pause(node);
+        assertThat(node.drops).isEmpty();
+
+        node.publish(0, "latest", 0, 400);
+        node.await(() -> node.load.bytes() <= 1_800_000);
+        pause(node);
+
+        int evicted = (int) node.dropped("abandoned", DropReport.Cause.EVICTED_FOR_NODE);
+        assertThat(evicted).isBetween(100, 400);
+        assertThat(node.drain(1, "abandoned", 649)).isEqualTo(numbers(evicted, 650));
+        assertThat(node.drain(0, "recent", 649)).hasSize(650);
+        assertThat(node.drain(0, "latest", 399)).hasSize(400);
     }
 
     @Test

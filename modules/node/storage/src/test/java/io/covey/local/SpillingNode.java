@@ -6,10 +6,13 @@ import io.covey.broker.spi.BucketGateway;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.batch.Batch;
 import io.covey.bucket.command.Command;
+import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.command.SpaceCommand;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QueueEntry;
+import io.covey.bucket.share.Shortage;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
@@ -39,6 +42,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -55,6 +59,11 @@ final class SpillingNode implements AutoCloseable {
     final ChunkStore store;
     final Queue<DropReport> drops = new ConcurrentLinkedQueue<>();
     final LongAdder evicted = new LongAdder();
+
+    volatile List<Shortage> shortages = List.of();
+
+    /** Whether the cluster is at a format version that enforces {@link #shortages}. */
+    volatile boolean selective;
 
     private final long incarnation = INCARNATIONS.incrementAndGet();
     private final TestLoop loop = new TestLoop("shard-0");
@@ -85,7 +94,7 @@ final class SpillingNode implements AutoCloseable {
         gateway = buckets.gateway(loop);
         spill = buckets.spill();
         store = spill.store();
-        spill.attach(this::submitLoad);
+        spill.attach(new Incarnation());
         store.prepare();
         polling().until(() -> store.state() == ChunkStore.State.READY);
     }
@@ -123,11 +132,35 @@ final class SpillingNode implements AutoCloseable {
         millis.accumulateAndGet(laterMillis, Math::max);
     }
 
-    private void submitLoad(int partition, Command command, Runnable confirmed) {
-        loop.submit(() -> {
-            Batch batch = new Batch(new ShardAddress(incarnation, 1), ++loadSequences[partition], 0, List.of(command));
-            var unused = GatewayResponse.submit(gateway, loop, partition, batch).thenRun(confirmed);
-        });
+    private final class Incarnation implements QueueSpill.Submitter {
+        @Override
+        public void load(int partition, MaintenanceCommand.LoadSpilled command, Runnable confirmed) {
+            submit(partition, command, response -> confirmed.run());
+        }
+
+        @Override
+        public void evict(int partition, SpaceCommand.EvictQueues command, Consumer<Boolean> done) {
+            submit(
+                    partition,
+                    command,
+                    response -> done.accept(response instanceof GatewayResponse.Confirmed confirmed
+                            && !confirmed.result().results().contains(new Result.MessagesDropped(0))));
+        }
+
+        @Override
+        public boolean announce(List<Shortage> now) {
+            shortages = now;
+            return selective;
+        }
+
+        private void submit(int partition, Command command, Consumer<GatewayResponse> done) {
+            loop.submit(() -> {
+                Batch batch =
+                        new Batch(new ShardAddress(incarnation, 1), ++loadSequences[partition], 0, List.of(command));
+                var unused =
+                        GatewayResponse.submit(gateway, loop, partition, batch).thenAccept(done);
+            });
+        }
     }
 
     private static ConditionFactory polling() {

@@ -162,6 +162,11 @@ public final class ClusterApi {
             @Doc("the queued messages on the disk of this node; omitted if it has no disk") @OmitIfNull @Nullable
                     QueuesOnDisk queuesOnDisk,
             @Doc(
+                            "up to three queues on this node that block the publishes to their topics, or soon will; omitted if there are none")
+                    @OmitIfNull
+                    @Nullable
+                    List<BlockingQueue> blockingQueues,
+            @Doc(
                             "when the last complete scrub of the node's files ended, in Unix milliseconds; omitted if there was none")
                     @OmitIfNull
                     @Nullable
@@ -187,6 +192,7 @@ public final class ClusterApi {
                     new NodeCounts(null, null, null, null, null, null, null, null, null),
                     null,
                     new NodeMemory(null, null, null, null, null, null),
+                    null,
                     null,
                     null,
                     null,
@@ -302,6 +308,21 @@ public final class ClusterApi {
             boolean shared,
             long messages,
             long bytes) {}
+
+    /** An element of {@link NodeStatus#blockingQueues}. */
+    public record BlockingQueue(
+            @Doc("a client id, the filter of a Shared Subscription, or the filter of a broadcast") String name,
+            @Doc("broadcast: the messages that wait for many offline sessions with the same filter")
+                    @OneOf({"session", "group", "broadcast"})
+                    String kind,
+            @Doc("its waiting messages on this node") long bytes,
+            @Doc("up to five of the Topic Filters whose publishes it blocks") List<String> filters,
+            @Doc("the limit that it reaches first, in English") String limit,
+            @Doc("at the recent rate of growth; 0 if it blocks now; omitted if the queues are not growing")
+                    @OmitIfNull
+                    @Nullable
+                    Long secondsUntilBlocked,
+            @Doc("the command that deletes it; empty for a group that is not declared") String deleteCommand) {}
 
     /** The request of {@link #REMOVE_NODE}. */
     public record RemoveNodeRequest(

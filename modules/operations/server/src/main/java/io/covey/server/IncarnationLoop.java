@@ -148,7 +148,7 @@ final class IncarnationLoop implements Drain {
         QueueSpill spill = node.backend.spill();
         long used = node.load.account().bytes(MemoryKind.QUEUES)
                 + (spill == null ? 0 : spill.statistics().bytes());
-        return new QueueSpace(used, node.sinks.queueBytesMax(), node.limits.evicts());
+        return new QueueSpace(used, node.sinks.queueBytesMax());
     }
 
     private MqttListeners serve(Node current, VertxEventLoops loops) throws InterruptedException {

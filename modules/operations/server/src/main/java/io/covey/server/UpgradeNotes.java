@@ -39,6 +39,16 @@ public final class UpgradeNotes {
                             && !configuration.isSet(StorageKeys.DURABILITY),
                     "storage.durability now defaults to fsync, which syncs every message regardless of storage.sync-interval; on an SD card or another slow disk, set storage.durability=os"),
             new Note(
+                    configuration ->
+                            (configuration.isSet(StorageKeys.MAX_SIZE) || configuration.isSet(StorageKeys.SPILL))
+                                    && !configuration.isSet(MqttKeys.MEMORY_OVERFLOW),
+                    "mqtt.memory-overflow now defaults to refuse, so from 75 % of the space, the largest queues block their topics; to evict messages instead, set mqtt.memory-overflow=drop-longest-absent"),
+            new Note(
+                    configuration ->
+                            (configuration.isSet(MqttKeys.QUEUE_MESSAGES) || configuration.isSet(MqttKeys.QUEUE_BYTES))
+                                    && !configuration.isSet(MqttKeys.QUEUE_OVERFLOW),
+                    "mqtt.queue.overflow now defaults to refuse, so a full queue blocks its topics; to drop its messages instead, set mqtt.queue.overflow=drop-newest"),
+            new Note(
                     UpgradeNotes::disconnectsAtTransientLimit,
                     "a subscriber whose transient session reaches mqtt.queue.transient-messages or mqtt.queue.transient-bytes is now disconnected, and 0 means no limit; to drop its messages instead, set mqtt.queue.overflow=drop-newest"),
             new Note(

@@ -32,7 +32,7 @@ class AbandonedSessionsTest {
     void startNode() throws Exception {
         data = NodeProcess.newData("abandoned");
         ports = LoopbackPorts.free(2);
-        start(MEMORY_LIMIT, "storage.spill=false");
+        start(MEMORY_LIMIT, "storage.spill=false", "mqtt.memory-overflow=drop-longest-absent");
     }
 
     @AfterEach
@@ -105,7 +105,7 @@ class AbandonedSessionsTest {
         }
         assertThat(node.terminate()).isZero();
 
-        start("mqtt.queue.messages=5", "mqtt.session.expiry.max=3600");
+        start("mqtt.queue.messages=5", "mqtt.queue.overflow=drop-newest", "mqtt.session.expiry.max=3600");
         Waiting.until("the queue is cut", () -> session("old").contains("\"messages\":5,"));
         assertThat(session("old")).contains("\"expirySeconds\":3600");
         assertThat(node.terminate()).isZero();

@@ -47,6 +47,7 @@ class ExplainTest {
                         "auth.allow-anonymous=true",
                         "mqtt.max-inflight=" + WINDOW,
                         "mqtt.queue.messages=" + QUEUE,
+                        "mqtt.queue.overflow=drop-newest",
                         "mqtt.queue.unread-bytes=" + 2 * LARGE.length()));
     }
 

@@ -17,6 +17,7 @@ import io.covey.testkit.cluster.FaultInjector;
 import io.covey.testkit.cluster.SimulatedGrid;
 import io.covey.testkit.cluster.SimulatedHosts;
 import io.covey.testkit.cluster.SimulatedReleases;
+import io.covey.testkit.cluster.SimulatedSpace;
 import io.covey.testkit.cluster.SpillCounts;
 import io.covey.testkit.scenario.ClusterShape;
 import io.covey.testkit.scenario.Scenario;
@@ -225,13 +226,18 @@ public final class ClusterSimulation {
         population.addWorkers(workers);
         if (workers.has(WorkerScenario.Disruption.RESTORES)) {
             disturbances.addRestores();
-        } else if (feature instanceof SimulatedBroadcasts && SimulatedBroadcasts.hasRestores(seed)) {
+        } else if (feature instanceof SimulatedBroadcasts
+                && !scenario.rejectsPublishes()
+                && SimulatedBroadcasts.hasRestores(seed)) {
             disturbances.addRedistributingRestores();
         }
         if (hosts.grid().power().syncIfChosen(seed, tampering)) {
             disturbances.addPowerCuts();
         }
         population.start();
+        if (tampering == Tampering.NONE && addOn == SimulationAddOn.NONE && scenario.rejectsPublishes()) {
+            new SimulatedSpace(events, hosts.grid(), scenario, ACTIVE_MICROS - 1).start();
+        }
         if (tampering.hasSlowConsumersIn(scenario)) {
             population.stallTransientSubscribers();
         }

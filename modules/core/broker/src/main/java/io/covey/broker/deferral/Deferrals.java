@@ -143,7 +143,10 @@ public final class Deferrals implements PublishFeatures.Deferral {
         Command choose = new Command.ChoosePaths(
                 queue,
                 attempts.tenantOf(some.get(0).publication).isDeferring()
-                        || some.stream().anyMatch(each -> each.full || sinks.isFullFor(each.publication)),
+                        || some.stream()
+                                .anyMatch(each -> each.full
+                                        || each.publication.isDeferred()
+                                        || sinks.isFullFor(each.publication)),
                 some.stream()
                         .map(each -> Optional.ofNullable(each.publication.origin()))
                         .toList());

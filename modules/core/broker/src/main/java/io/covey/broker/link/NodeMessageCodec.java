@@ -3,6 +3,7 @@ package io.covey.broker.link;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.share.Shortage;
 import io.covey.control.ControlMessage;
 import io.covey.control.NodeLink;
 import io.covey.control.NodeMessage;
@@ -54,7 +55,8 @@ public final class NodeMessageCodec {
         ROUTE_PAGE_RESPONSE,
         TENANT_LOADS,
         ROUTE_CONFIRM,
-        FULL_QUEUES;
+        FULL_QUEUES,
+        SHORTAGES;
 
         private static final Kind[] VALUES = values();
 
@@ -115,6 +117,11 @@ public final class NodeMessageCodec {
             out.varLong(question.number()).blob(question.text());
         } else if (message instanceof ShardMessage.RpcResponse reply) {
             kind(Kind.REPLY, out).varLong(reply.number()).i64(reply.from()).blob(reply.text());
+        } else if (message instanceof ShardMessage.NodeShortages report) {
+            ListCodec.write(
+                    report.shortages(),
+                    Shortage::write,
+                    kind(Kind.SHORTAGES, out).i64(report.from()));
         } else if (message instanceof ShardMessage.TenantLoads report) {
             ListCodec.write(
                     report.loads(),
@@ -269,6 +276,7 @@ public final class NodeMessageCodec {
                 new ShardMessage.ConnectionReply(in.varLong(), in.bool() ? LiveConnection.read(in) : null);
             case QUESTION -> new ShardMessage.RpcRequest(ShardAddress.read(in), in.varLong(), in.blob());
             case REPLY -> new ShardMessage.RpcResponse(in.varLong(), in.i64(), in.blob());
+            case SHORTAGES -> new ShardMessage.NodeShortages(in.i64(), ListCodec.read(in, Shortage::read));
             case TENANT_LOADS -> new ShardMessage.TenantLoads(in.i64(), ListCodec.read(in, TenantLoad::read));
             case FIGURES ->
                 new ShardMessage.NodeStatistics(

@@ -3,6 +3,7 @@ package io.covey.broker.link;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.share.Shortage;
 import io.covey.control.NodeMessage;
 import io.covey.protocol.Message;
 import io.covey.routing.ShardAddress;
@@ -83,6 +84,9 @@ public sealed interface ShardMessage extends NodeMessage {
 
     /** What the tenants use on a node's shards. A lost message does not matter, since the next one replaces it. */
     record TenantLoads(long from, List<TenantLoad> loads) implements ShardMessage {}
+
+    /** The nearly full limits of a node. It replaces the previous list, and is resent until it is empty. */
+    record NodeShortages(long from, List<Shortage> shortages) implements ShardMessage {}
 
     /** A node's statistics, for the cluster totals. The array must not be modified. */
     record NodeStatistics(long from, long[] values) implements ShardMessage {}

@@ -117,7 +117,12 @@ public final class Admission {
         if (source == MessageSource.REST && packetId == 0 && publication.isAccepted()) {
             features.receipts().deduplicate(publication);
         }
+        features.capacity().attach(publication);
         return publication;
+    }
+
+    void rejectedByQueue(Publication publication) {
+        features.capacity().rejectedByQueue(publication);
     }
 
     /** Stamps and validates a message, and attaches the features that depend on its topic. */
@@ -165,6 +170,9 @@ public final class Admission {
             attach(publication, null, limits.sessionSettings().extensions());
         }
         tenants.admitDeferred(publication, nowMillis);
+        if (only == null && !message.isExpired(nowMillis)) {
+            features.capacity().attach(publication);
+        }
         return publication;
     }
 
@@ -202,7 +210,11 @@ public final class Admission {
             String publisher,
             long token,
             @Nullable DeduplicationId origin) {
-        return admit(create(source, owner, capExpiry(message), publisher, token, origin));
+        Publication publication = admit(create(source, owner, capExpiry(message), publisher, token, origin));
+        if (owner.isRejectable()) { // nobody could retry a will or an event
+            features.capacity().attach(publication);
+        }
+        return publication;
     }
 
     /** Returns a test of whether {@link #admitDue} can decide; see {@link DueMessageAuthorizer#prepare}. */

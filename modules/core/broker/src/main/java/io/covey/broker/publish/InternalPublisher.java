@@ -104,7 +104,7 @@ public abstract class InternalPublisher implements PublicationOwner {
 
     /** Queues an admitted message. Call {@link #resume} afterwards. */
     protected final void add(Publication publication) {
-        if (policy == RejectionPolicy.STOP) {
+        if (policy == RejectionPolicy.STOP && publication.mayRetain()) {
             // The updates of one topic need not wait for each other, because the bucket rejects a batch in order.
             context.path.retain(publication);
         }

@@ -65,7 +65,7 @@ final class PipelinedRetainedWrites {
     /** Stores the messages that are no longer blocked. */
     void start(PublishPath path) {
         Publication publication = free.peek();
-        while (publication != null && requests == 0 && !publication.suspended) {
+        while (publication != null && requests == 0 && !publication.suspended && publication.mayRetain()) {
             free.remove();
             path.retain(publication);
             publication = free.peek();

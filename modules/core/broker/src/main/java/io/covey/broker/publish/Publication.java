@@ -9,6 +9,7 @@ import io.covey.bucket.model.QuotaReason;
 import io.covey.protocol.Message;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -180,7 +181,31 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
 
     /** Returns whether the publication has its id and has passed the stage retain. */
     public boolean isReady() {
-        return stage == Stage.READY && !suspended;
+        return stage == Stage.READY && !suspended && mayRetain();
+    }
+
+    /** Returns false while a feature has yet to decide whether it rejects the message. */
+    boolean mayRetain() {
+        for (int i = 0; i < hooks.length; i++) {
+            if (!hooks[i].allowsRetaining()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns whether the publisher's bucket had numbered this QoS 2 publish before. */
+    public boolean isResentAtQos2() {
+        return resent && packetId != 0;
+    }
+
+    /** Returns why a feature has rejected the message, or null. */
+    public @Nullable String explainRejection() {
+        return Arrays.stream(hooks)
+                .map(StageHook::explainRejection)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
     }
 
     /** Returns whether nothing has rejected or dropped the message so far. */
@@ -201,6 +226,16 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
     /** Returns whether the message is deferred instead of being rejected for its tenant. */
     public boolean isDeferrable() {
         return tenancy != null && tenancy.deferrable;
+    }
+
+    /** Sends a {@linkplain #isDeferrable deferrable} message to its tenant's deferred queue. */
+    public void defer() {
+        Objects.requireNonNull(tenancy).deferred = true;
+        skipRetaining();
+    }
+
+    public boolean isDeferred() {
+        return tenancy != null && tenancy.deferred;
     }
 
     /** Returns whether sinks must not queue this QoS 0 message, because of its tenant's quota. */

@@ -6,7 +6,7 @@ import io.covey.connection.settings.SessionSettings;
 import org.jspecify.annotations.Nullable;
 
 /** The optional features that {@link Admission} lets attach a {@link StageHook}, in this order. */
-public record PublishFeatures(Receipts receipts, Sparkplug sparkplug, Deferral deferral) {
+public record PublishFeatures(Receipts receipts, Sparkplug sparkplug, Deferral deferral, Capacity capacity) {
     /** Delivery receipts and sender properties. */
     public interface Receipts {
         /** Returns the publication, or one with the stamped message. That may have a violation or a rejection. */
@@ -36,5 +36,14 @@ public record PublishFeatures(Receipts receipts, Sparkplug sparkplug, Deferral d
 
         /** Attaches to a message from a deferred queue that only some queues lack. Returns whether it could. */
         boolean attachRemainder(Publication publication, Remainder remainder);
+    }
+
+    /** The rejection of publishes for large or full queues. */
+    public interface Capacity {
+        /** Attaches to a publication that its publisher can retry, if its queues must be measured first. */
+        void attach(Publication publication);
+
+        /** Reports that a full queue has rejected a connection's publish, so that its retries are measured. */
+        void rejectedByQueue(Publication publication);
     }
 }

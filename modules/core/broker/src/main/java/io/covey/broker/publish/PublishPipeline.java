@@ -519,6 +519,9 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
         }
         if (publication.refused != null) {
             rejectSuccessors(publication, publication.refused);
+            if (publication.refused == QuotaReason.QUEUE) {
+                shard.admission.rejectedByQueue(publication);
+            }
         }
         responses.finished(publication);
     }

@@ -14,6 +14,7 @@ import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.topic.Namespace;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Completes one connection's publishes: chooses the reason code, and acknowledges if the node still holds its lease
@@ -83,7 +84,7 @@ final class PublishResponses {
         boolean rejected = publication.refused != null || publication.violation != null;
         ReasonCode rejection =
                 publication.violation == null ? ReasonCode.QUOTA_EXCEEDED : publication.violation.reason();
-        if (rejected && publication.packetId != 0 && reachesSender(rejection)) {
+        if (rejected && publication.packetId != 0 && (reachesSender(rejection) || isUnsent(publication))) {
             // [exactly once] After a rejection the client may reuse the Packet Identifier, so the bucket releases it
             // first. A client that is not notified resends this message, and the bucket must then assign the same
             // number, so that buckets that already have the message drop it. An invalid message has a number if an
@@ -109,6 +110,11 @@ final class PublishResponses {
             }
             answer(publication, unmatched ? ReasonCode.NO_MATCHING_SUBSCRIBERS : ReasonCode.SUCCESS);
         }
+    }
+
+    /** Returns whether no receiver can have a rejected message. Its number would exempt the resend from the fair shares. */
+    private static boolean isUnsent(Publication publication) {
+        return publication.refused == QuotaReason.SHARE && publication.origin != null && !publication.resent;
     }
 
     private boolean reachesSender(ReasonCode rejection) {
@@ -152,20 +158,30 @@ final class PublishResponses {
             publication.bill();
         }
         if (publication.violation == null) {
-            if (refused == QuotaReason.TENANT && session.isOpen()) {
-                connection.explainRejection(
-                        publication.token,
-                        "the tenant " + Namespace.tenantOf(publication.message.topic())
-                                + " has reached its quota of stored bytes, or its share of a full queue");
-            }
-            if (refused == QuotaReason.RECEIPTS && session.isOpen()) {
-                connection.explainRejection(
-                        publication.token, "delivery receipts are behind; covey explain names a reader that is full");
+            String detail = refused == null || !session.isOpen() ? null : describe(publication, refused);
+            if (detail != null) {
+                connection.explainRejection(publication.token, detail);
             }
             connection.published(publication.token, reason);
         } else {
             reject(publication, publication.violation);
         }
+    }
+
+    private static @Nullable String describe(Publication publication, QuotaReason rejection) {
+        String cause = publication.explainRejection();
+        return cause != null
+                ? cause
+                : switch (rejection) {
+                    case TENANT ->
+                        "the tenant " + Namespace.tenantOf(publication.message.topic())
+                                + " has reached its quota of stored bytes, or its share of a full queue";
+                    case RECEIPTS -> "delivery receipts are behind; covey explain names a reader that is full";
+                    case QUEUE -> "the queue of a subscriber or a sink is full";
+                    case STORAGE -> "the disk of a node is full";
+                    case BUCKET, NODE -> "the memory of a node or a partition is full";
+                    default -> null;
+                };
     }
 
     private void drop(Publication publication, Cause cause) {

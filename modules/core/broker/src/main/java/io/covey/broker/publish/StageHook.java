@@ -10,11 +10,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * What an optional feature adds to the stages of one publication; see {@link PublishPath}. The feature attaches it at
  * admission, so a publish that the feature does not concern never calls it. Hooks run in the order of their attachment.
- * A hook that returns a wait must {@link Publication#suspend} the publication.
+ * A hook that returns a wait must {@link Publication#suspend} the publication, or resume its owner later.
  */
 public interface StageHook {
     /** Runs before the stage retain, possibly more than once. Returns what the publication waits for, or null. */
     default @Nullable PublishWait beforeRetaining() {
+        return null;
+    }
+
+    /** Returns false while the feature may still reject the message, which must then not be retained ahead of its turn. */
+    default boolean allowsRetaining() {
+        return true;
+    }
+
+    /** Returns why this feature has rejected the message, for its publisher, or null. */
+    default @Nullable String explainRejection() {
         return null;
     }
 

@@ -42,6 +42,8 @@ public final class TenantAdmission {
         boolean uncharged;
         /** Whether the message is deferred instead of being rejected. */
         boolean deferrable;
+        /** Whether a matching queue is above its fair share, so that the message must be deferred. */
+        boolean deferred;
         /** Whether sinks must not queue this QoS 0 message. */
         boolean overQuota;
 

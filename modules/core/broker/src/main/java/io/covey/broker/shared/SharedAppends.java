@@ -18,13 +18,15 @@ public final class SharedAppends {
     private static final int[] NO_GROUPS = {};
 
     private final int[] partitions;
+    private final int[] sessions;
     /** The groups per partition index. Empty if no group is served by a bucket. */
     private final List<List<String>> shared;
 
     /** The partition of each group. */
     private final int[] buckets;
 
-    private SharedAppends(int[] partitions, List<List<String>> shared, int[] buckets) {
+    private SharedAppends(int[] partitions, int[] sessions, List<List<String>> shared, int[] buckets) {
+        this.sessions = sessions;
         this.partitions = partitions;
         this.shared = shared;
         this.buckets = buckets;
@@ -49,23 +51,28 @@ public final class SharedAppends {
             }
         }
         if (filters.isEmpty()) {
-            return new SharedAppends(sessions, List.of(), buckets);
+            return new SharedAppends(sessions, sessions, List.of(), buckets);
         }
         for (int partition : sessions) {
             filters.putIfAbsent(partition, List.of());
         }
         int[] all = filters.keySet().stream().mapToInt(Integer::intValue).toArray();
-        return new SharedAppends(all, List.copyOf(filters.values()), buckets);
+        return new SharedAppends(all, sessions, List.copyOf(filters.values()), buckets);
     }
 
     /** Creates the appends for a topic that matches no group. */
     public static SharedAppends of(int[] sessions) {
-        return new SharedAppends(sessions, List.of(), NO_GROUPS);
+        return new SharedAppends(sessions, sessions, List.of(), NO_GROUPS);
     }
 
     /** Returns all partitions in ascending order. The array must not be modified. */
     public int[] partitions() {
         return partitions;
+    }
+
+    /** Returns the partitions with matching sessions. The array must not be modified. */
+    public int[] sessionPartitions() {
+        return sessions;
     }
 
     /** Returns whether the group at this index receives the publish through its bucket. */

@@ -23,14 +23,6 @@ public interface BucketGateway {
      */
     void submit(int partition, Batch batch, BatchCallback answer);
 
-    /**
-     * Returns how many bytes to evict from this partition's bucket to make space for new messages; 0 if none, or if
-     * unknown.
-     */
-    default long excessBytes(int partition) {
-        return 0;
-    }
-
     /** Returns whether sessions in this partition's bucket exceed the current limits. */
     default boolean exceedsLimits(int partition) {
         return false;

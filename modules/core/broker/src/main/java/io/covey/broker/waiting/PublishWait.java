@@ -15,6 +15,7 @@ public enum PublishWait {
             "the will of the client's previous connection to be published",
             "Run covey status, and check for unavailable partitions and overloaded nodes"),
     TENANT_RATE("its tenant's publish rate limit", "Raise tenants.NAME.message-rate or byte-rate, or publish less"),
+    QUEUE_SIZES("the partitions of its receivers to measure their queues, because space is short", Remedies.PARTITIONS),
     SPARKPLUG_BIRTH("its Sparkplug birth certificate to be read", Remedies.PARTITIONS),
     RETAINED_STORE("its topic's partition to store the retained message", Remedies.PARTITIONS),
     CHANNEL_FULL("a node with subscribers to take earlier messages", "Check the CPU and the network of the nodes"),

@@ -148,7 +148,7 @@ class SharedConsumersTest {
         publish(Way.DEVICE, "acme", "acme first");
         limit(quotas("QUEUED_BYTES"));
         publishAll(Way.BRIDGE);
-        first.node.shareQueueSpace(() -> new QueueSpace(0, 1_000, true));
+        first.node.shareQueueSpace(() -> new QueueSpace(0, 1_000));
         pass(3);
 
         publish(Way.BRIDGE, "beta", "beta last");
@@ -162,7 +162,7 @@ class SharedConsumersTest {
         stalled(Receiver.GROUP);
         publish(Way.DEVICE, "acme", "x".repeat(60_000));
         publish(Way.DEVICE, "beta", "beta first");
-        second.node.shareQueueSpace(() -> new QueueSpace(61_000, 100_000, true));
+        second.node.shareQueueSpace(() -> new QueueSpace(61_000, 100_000));
         limit(TenantQuotas.UNLIMITED);
 
         publishAll(Way.DEVICE);

@@ -13,12 +13,12 @@ public enum MemoryPressure {
     NOTHING,
     /**
      * Memory is nearly full. Everything is accepted, but new messages evict those of offline sessions
-     * ({@code OfflineQueueEviction}).
+     * ({@code Format14Eviction}). Only format 14 and earlier have this level.
      */
     TIGHT,
     /**
      * Memory is full. Sessions and subscriptions are accepted; a new message is accepted only if as many bytes can be
-     * evicted from offline sessions.
+     * evicted from offline sessions. Only format 14 and earlier have this level.
      */
     EXCHANGE;
 

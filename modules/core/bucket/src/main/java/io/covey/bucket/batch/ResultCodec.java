@@ -9,6 +9,7 @@ import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.GroupLayout;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.share.QueueSize;
 import io.covey.bucket.tenant.SharedBacklog;
 import io.covey.bucket.tenant.TenantUsage;
 import io.covey.protocol.ByteReader;
@@ -79,6 +80,7 @@ public final class ResultCodec {
             case REDIRECTED -> writeRedirected(out, (Result.Redirected) result);
             case SETTLED -> writeSettled(out, (Result.Settled) result);
             case TRANSFER_RESULT -> writeTransferResult(out, (Result.TransferResult) result);
+            case QUEUE_SIZES -> writeQueueSizes(out, (Result.QueueSizes) result);
             case MESSAGES_DROPPED -> writeMessagesDropped(out, (Result.MessagesDropped) result);
             case SESSION_LIST -> writeSessionList(out, (Result.SessionList) result);
             case TENANT_LETTERS_PURGED -> writeLettersPurged(out, (Result.TenantLettersPurged) result);
@@ -160,6 +162,7 @@ public final class ResultCodec {
             case REDIRECTED -> readRedirected(in);
             case SETTLED -> new Result.Settled(ListCodec.read(in, ResultCodec::readOutcome));
             case TRANSFER_RESULT -> readTransferResult(in);
+            case QUEUE_SIZES -> new Result.QueueSizes(ListCodec.read(in, QueueSize::read));
             case MESSAGES_DROPPED -> new Result.MessagesDropped(in.varInt());
             case SESSION_LIST -> new Result.SessionList(in.varInt(), ListCodec.read(in, Result.SessionSummary::read));
             case TENANT_LETTERS_PURGED -> new Result.TenantLettersPurged(in.varInt(), in.varInt(), in.varLong());
@@ -320,6 +323,11 @@ public final class ResultCodec {
                         ? ListCodec.read(
                                 in, from -> new Result.Reconciled.Waiting(from.string(), DeliveryWait.read(from)))
                         : List.of());
+    }
+
+    private static ByteWriter writeQueueSizes(ByteWriter out, Result.QueueSizes sizes) {
+        ListCodec.write(sizes.queues(), QueueSize::write, out);
+        return out;
     }
 
     private static ByteWriter writeTenants(ByteWriter out, Result.TenantUsages usages) {

@@ -206,6 +206,44 @@ public final class BroadcastLog {
         return dropBefore(to, part.drops().get(0).report(part.queue()));
     }
 
+    /** Returns the size of the messages on disk, or of those in memory if none is on disk. */
+    public long bytes() {
+        return storage.hasRuns()
+                ? storage.runs().stream()
+                        .mapToLong(run -> run.size().queueBytes())
+                        .sum()
+                : end.bytes - front.bytes;
+    }
+
+    /** Returns the number of messages from the oldest to the newest. */
+    public long messages() {
+        return end.position - front.position;
+    }
+
+    /** Estimates the publish time of the message at this offset, from 0 to {@link #bytes}. */
+    public long publishedAtMillis(long offset) {
+        double fraction = (double) offset / Math.max(1, bytes());
+        return front.publishedAtMillis + (long) (fraction * (end.publishedAtMillis - front.publishedAtMillis));
+    }
+
+    /** Evicts this much of the oldest messages, unless they are on disk. Returns how many the sessions have lost. */
+    public long evict(long bytes, DropReport.Cause cause, long limit) {
+        QueuedMessage oldest = storage.hasRuns() ? null : storage.inMemory(front.position);
+        long messages = 0;
+        long evicted = 0;
+        for (QueuedMessage next = oldest;
+                next != null && evicted < bytes;
+                next = storage.inMemory(front.position + messages)) {
+            evicted += next.queueBytes();
+            messages++;
+        }
+        return oldest == null || messages == 0
+                ? 0
+                : dropBefore(
+                        front.plus(messages, evicted),
+                        DropReport.of("", cause, limit, oldest.held().message()));
+    }
+
     /** Drops the messages before a position for all sessions, and returns how many they have lost together. */
     long dropBefore(Bookmark position, DropReport reason) {
         Bookmark to = resolve(position);

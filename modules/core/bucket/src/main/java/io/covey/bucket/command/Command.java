@@ -427,6 +427,9 @@ public sealed interface Command {
     /** The extension point for {@link MaintenanceCommand}, which is declared in its own file. */
     non-sealed interface MaintenanceBase extends Command {}
 
+    /** The extension point for {@link SpaceCommand}, which is declared in its own file. */
+    non-sealed interface SpaceBase extends Command {}
+
     /** The extension point for {@link EventCommand}, which is declared in its own file. */
     non-sealed interface EventBase extends Command {}
 

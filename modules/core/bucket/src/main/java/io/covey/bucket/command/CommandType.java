@@ -69,6 +69,9 @@ public enum CommandType {
     STORE_DEAD_LETTER(81),
     REPLAY_DEAD_LETTERS(82),
     CHECK_CLAIM(83),
+    MEASURE_RECEIVERS(150),
+    MEASURE_GROUP(151),
+    EVICT_QUEUES(152),
     EVICT_MESSAGES(96),
     ENFORCE_LIMITS(97),
     LIST_SESSIONS(98),
@@ -258,6 +261,9 @@ public enum CommandType {
             case UNDECLARE_GROUP -> DeclarationCommand.Undeclare.read(in);
             case STORE_DEAD_LETTER -> DeclarationCommand.StoreDeadLetter.read(in);
             case REPLAY_DEAD_LETTERS -> DeclarationCommand.ReplayDeadLetters.read(in);
+            case MEASURE_RECEIVERS -> SpaceCommand.MeasureReceivers.read(in);
+            case MEASURE_GROUP -> SpaceCommand.MeasureGroup.read(in);
+            case EVICT_QUEUES -> SpaceCommand.EvictQueues.read(in);
             case EVICT_MESSAGES -> MaintenanceCommand.EvictMessages.read(in);
             case ENFORCE_LIMITS -> MaintenanceCommand.EnforceLimits.read(in);
             case LIST_SESSIONS -> MaintenanceCommand.ListSessions.read(in);

@@ -21,9 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
     /**
-     * Evicts messages of offline sessions until the given number of bytes is freed or none are left
-     * ({@code OfflineQueueEviction}). The work per command is bounded; the next one continues. Returns
-     * {@link Result.MessagesDropped}.
+     * Evicts messages of offline sessions ({@code Format14Eviction}). Only the logs and nodes of format 14 and earlier have
+     * this command. Returns {@link Result.MessagesDropped}.
      */
     record EvictMessages(long bytes) implements MaintenanceCommand {
         public EvictMessages {

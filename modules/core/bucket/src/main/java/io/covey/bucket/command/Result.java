@@ -4,6 +4,7 @@ import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.GroupLayout;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.share.QueueSize;
 import io.covey.bucket.tenant.DeferralPath;
 import io.covey.bucket.tenant.SharedBacklog;
 import io.covey.bucket.tenant.TenantUsage;
@@ -536,10 +537,15 @@ public sealed interface Result {
         }
     }
 
-    /**
-     * The result of {@link MaintenanceCommand.EvictMessages} and {@link MaintenanceCommand.EnforceLimits}: the number of
-     * messages dropped.
-     */
+    /** The result of {@link SpaceCommand.MeasureReceivers} and {@link SpaceCommand.MeasureGroup}. */
+    record QueueSizes(List<QueueSize> queues) implements MaintenanceResult {
+        @Override
+        public ResultType type() {
+            return ResultType.QUEUE_SIZES;
+        }
+    }
+
+    /** The result of {@link SpaceCommand.EvictQueues} and {@link MaintenanceCommand.EnforceLimits}. */
     record MessagesDropped(int messages) implements MaintenanceResult {
         @Override
         public ResultType type() {

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evicts messages, enforces limits, and deletes sessions. A command may scan every session of the bucket, but
+ * Enforces limits, and deletes sessions. A command may scan every session of the bucket, but
  * modifies a bounded number.
  */
 public final class SessionMaintenance {
@@ -30,16 +30,12 @@ public final class SessionMaintenance {
 
     private final MemoryAccount memoryAccount;
     private final SessionTable sessions;
-    private final OfflineQueueEviction eviction;
+    private final QueueEviction eviction;
 
-    public SessionMaintenance(MemoryAccount memoryAccount, SessionTable sessions, OfflineQueueEviction eviction) {
+    public SessionMaintenance(MemoryAccount memoryAccount, SessionTable sessions, QueueEviction eviction) {
         this.memoryAccount = memoryAccount;
         this.sessions = sessions;
         this.eviction = eviction;
-    }
-
-    public Result evict(MaintenanceCommand.EvictMessages evict) {
-        return new Result.MessagesDropped(eviction.free(evict.bytes()));
     }
 
     /** Peeks at the sessions that an operator has selected. Scans every session if the selection is a pattern. */

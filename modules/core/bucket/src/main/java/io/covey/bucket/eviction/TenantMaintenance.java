@@ -49,7 +49,7 @@ public final class TenantMaintenance {
     private final GroupTable groups;
     private final RetainedStore retained;
     private final DelayedStore delayed;
-    private final OfflineQueueEviction eviction;
+    private final QueueEviction eviction;
 
     /** @param bytes the size of this queue alone, which for a group is one of its parts */
     private record Trimmable(
@@ -61,7 +61,7 @@ public final class TenantMaintenance {
             GroupTable groups,
             RetainedStore retained,
             DelayedStore delayed,
-            OfflineQueueEviction eviction) {
+            QueueEviction eviction) {
         this.memoryAccount = memoryAccount;
         this.ledger = memoryAccount.tenants();
         this.sessions = sessions;

@@ -1,4 +1,4 @@
-/** Evicts messages of offline sessions, applies lowered limits, and deletes sessions in bulk. */
+/** Evicts messages from memory, applies lowered limits, and deletes sessions in bulk. */
 @NullMarked
 package io.covey.bucket.eviction;
 

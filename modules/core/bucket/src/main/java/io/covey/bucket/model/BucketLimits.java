@@ -90,6 +90,11 @@ public record BucketLimits(
         return queueOverflow == QueueOverflow.REFUSE ? withoutDrops() : this;
     }
 
+    /** Returns whether queues have a limit other than their own. */
+    public boolean limitsQueues() {
+        return queueMessagesMax < UNLIMITED_MESSAGES || queueBytesMax < UNLIMITED_BYTES;
+    }
+
     /** Returns a copy with the given limits and overflow policy for queues. */
     public BucketLimits withQueues(int messagesMax, long bytesMax, QueueOverflow overflow) {
         return new Builder(this)

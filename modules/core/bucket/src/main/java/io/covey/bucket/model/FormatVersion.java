@@ -33,6 +33,9 @@ public final class FormatVersion {
     /** An owner can tell a sender that a batch needs no sync. */
     public static final int OPTIONAL_SYNCS = 15;
 
+    /** Nodes announce a shortage of space, measure the receivers of a publish, and name the queues to evict from memory. */
+    public static final int FAIR_QUEUES = 15;
+
     /** A shard can ask the shards of other nodes to pause the publishers of its slow consumers. */
     public static final int FULL_QUEUES = 15;
 

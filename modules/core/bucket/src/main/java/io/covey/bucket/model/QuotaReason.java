@@ -30,7 +30,9 @@ public enum QuotaReason {
     /** The tenant of the topic has reached a quota. */
     TENANT,
     /** The message needs a delivery receipt, and too many earlier ones wait for their consumers. */
-    RECEIPTS;
+    RECEIPTS,
+    /** A matching queue is above its fair share of a nearly full disk or memory. No bucket returns this reason. */
+    SHARE;
 
     private static final QuotaReason[] ALL = values();
 

@@ -129,6 +129,11 @@ public final class DeliveryQueue implements SpillableQueue {
         return dispatched.bytes();
     }
 
+    /** Returns the size of the messages that are neither in flight nor in a broadcast log. */
+    public long ownWaitingBytes() {
+        return Math.max(0, bytes - dispatched.bytes());
+    }
+
     /** Returns whether the current connection has completed a message that was first dispatched to it. */
     public boolean hasAcknowledged() {
         return dispatched.hasAcknowledged();

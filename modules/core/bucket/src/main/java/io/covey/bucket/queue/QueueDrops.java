@@ -130,6 +130,18 @@ public final class QueueDrops {
         return true;
     }
 
+    /** Evicts this much of the oldest entries in memory that are not broadcasts, and returns their count. */
+    public int evictOwn(long bytes, DropReport.Cause cause, long limit) {
+        long until = queue.bytes() - bytes;
+        return queue.backlog().removeIf(entry -> entry.share() == null && queue.bytes() > until, entry -> {
+            report(
+                    DropReport.of(queue.clientId(), cause, limit, entry.held().message()),
+                    entry,
+                    DropReason.ABSENT_SESSION);
+            queue.discard(entry);
+        });
+    }
+
     /** Returns whether the queue exceeds the limits and has a waiting entry in memory that can be dropped. */
     public boolean exceedsLimits(BucketLimits limits) {
         if (queue.backlog().holdsReceipts()) {

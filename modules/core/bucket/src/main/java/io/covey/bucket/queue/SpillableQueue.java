@@ -6,6 +6,7 @@ import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.QueueOverflow;
+import io.covey.bucket.share.QueueSize;
 import io.covey.bucket.tenant.FairShare;
 import io.covey.bucket.tenant.SharedBacklog;
 import io.covey.bucket.tenant.TenantSizes;
@@ -75,6 +76,17 @@ public interface SpillableQueue {
         return overMessages > 0
                 ? new QueueRead.Excess(overMessages, bytes() - bytesMax, QueuePart.Reason.QUEUE_MESSAGES, messagesMax)
                 : new QueueRead.Excess(0, bytes() - bytesMax, QueuePart.Reason.QUEUE_BYTES, bytesMax);
+    }
+
+    /** Returns the size of the largest entry for which this queue does not reject the publish. */
+    default long freeBytes(BucketLimits bucket) {
+        BucketLimits limits = effective(bucket);
+        if (limits.queueOverflow() != QueueOverflow.REFUSE) {
+            return QueueSize.NEVER_REJECTS;
+        }
+        return messages() < ownLimits().messagesMax(limits)
+                ? Math.max(0, ownLimits().bytesMax(limits) - bytes())
+                : 0;
     }
 
     /** Returns whether only the reserve of a limit is left; see {@link FairShare}. */

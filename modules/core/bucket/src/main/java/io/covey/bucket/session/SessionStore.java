@@ -121,6 +121,11 @@ public final class SessionStore {
         return decoded.get(session.clientId()) == session;
     }
 
+    /** Returns the sessions that are not dormant, in an order that differs between replicas. */
+    public Stream<SessionState> decoded() {
+        return decoded.values().stream();
+    }
+
     /** Returns the connected sessions that match, oldest first. */
     public List<SessionState> connected(Predicate<SessionState> wanted) {
         return decoded.values().stream()

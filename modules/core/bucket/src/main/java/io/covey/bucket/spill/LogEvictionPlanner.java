@@ -16,9 +16,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 
-/** Describes the broadcast logs on disk to the node's disk budget, and plans their eviction [eviction order]. */
+/** Describes the broadcast logs to the node's budget, and plans their eviction from disk [eviction order]. */
 final class LogEvictionPlanner {
     /** A piece ranks like its newest message, so this fraction of a log may be evicted too late. */
     private static final int PIECES_MAX = 32;
@@ -44,7 +45,20 @@ final class LogEvictionPlanner {
         return logs.stream().flatMap(log -> {
             Audience audience = log.audience();
             boolean allConnected = connected.getOrDefault(audience, 0) == audience.spans();
-            return pieces(log, allConnected, !audience.equals(largest.get(audience.name()))).stream();
+            return piecesOnDisk(log, allConnected, !audience.equals(largest.get(audience.name()))).stream();
+        });
+    }
+
+    /** Describes the largest log of each filter in pieces, which rank by their publish time. */
+    Stream<SpillPlanner.Summary> summariesInMemory() {
+        Map<QueueName, BroadcastLog> largest = new HashMap<>();
+        for (BroadcastLog log : sessions.audiences().logs()) {
+            largest.merge(log.audience().name(), log, (one, other) -> other.bytes() > one.bytes() ? other : one);
+        }
+        return largest.values().stream().filter(log -> log.bytes() > 0).flatMap(log -> {
+            SpillPlanner.Summary whole = new SpillPlanner.Summary(
+                    log.audience().name(), 0, log.messages(), log.bytes(), log.bytes(), true, false, false);
+            return pieces(whole, 0, log::publishedAtMillis).stream();
         });
     }
 
@@ -69,27 +83,41 @@ final class LogEvictionPlanner {
         return spans;
     }
 
-    private static List<SpillPlanner.Summary> pieces(BroadcastLog log, boolean connected, boolean duplicate) {
-        EvictionRanks ranks = new EvictionRanks(log);
+    private static List<SpillPlanner.Summary> piecesOnDisk(BroadcastLog log, boolean connected, boolean duplicate) {
         List<SpilledRun> runs = log.storage().runs();
-        long all = ranks.queueBytes();
-        long messages = runs.stream().mapToLong(SpilledRun::messages).sum();
-        long diskBytes = runs.stream().mapToLong(run -> run.size().diskBytes()).sum();
+        SpillPlanner.Summary whole = new SpillPlanner.Summary(
+                log.audience().name(),
+                SpillPlanner.Summary.CONNECTED,
+                runs.stream().mapToLong(SpilledRun::messages).sum(),
+                log.bytes(),
+                runs.stream().mapToLong(run -> run.size().diskBytes()).sum(),
+                true,
+                false,
+                duplicate);
+        return connected
+                ? List.of(whole)
+                : pieces(whole, runs.get(0).front().queueBytes(), new EvictionRanks(log)::rankAt);
+    }
+
+    /** @param frontBytes the size of the oldest message */
+    private static List<SpillPlanner.Summary> pieces(
+            SpillPlanner.Summary log, long frontBytes, LongUnaryOperator rankAt) {
+        long all = log.queueBytes();
         // Eviction takes whole messages, so a smaller piece would understate what it removes.
-        long step = connected ? all : Math.max(PIECE_BYTES_MIN, (all - 1) / Math.min(PIECES_MAX, messages) + 1);
+        long step = Math.max(PIECE_BYTES_MIN, (all - 1) / Math.min(PIECES_MAX, log.messages()) + 1);
         List<SpillPlanner.Summary> pieces = new ArrayList<>();
         long from = 0;
         while (from < all) {
-            long to = Math.min(all, Math.max(from + step, runs.get(0).front().queueBytes()));
+            long to = Math.min(all, Math.max(from + step, frontBytes));
             pieces.add(new SpillPlanner.Summary(
-                    log.audience().name(),
-                    connected ? SpillPlanner.Summary.CONNECTED : ranks.rankAt(to - 1),
-                    share(messages, to, all) - share(messages, from, all),
+                    log.queue(),
+                    rankAt.applyAsLong(to - 1),
+                    share(log.messages(), to, all) - share(log.messages(), from, all),
                     to - from,
-                    share(diskBytes, to, all) - share(diskBytes, from, all),
+                    share(log.diskBytes(), to, all) - share(log.diskBytes(), from, all),
                     true,
                     false,
-                    duplicate));
+                    log.duplicate()));
             from = to;
         }
         return pieces;

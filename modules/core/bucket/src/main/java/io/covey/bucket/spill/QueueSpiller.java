@@ -10,7 +10,7 @@ import io.covey.bucket.chunk.QueuePart;
 import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
-import io.covey.bucket.eviction.OfflineQueueEviction;
+import io.covey.bucket.eviction.QueueEviction;
 import io.covey.bucket.group.GroupBacklog;
 import io.covey.bucket.group.GroupTable;
 import io.covey.bucket.memory.MemoryAccount;
@@ -59,7 +59,7 @@ public final class QueueSpiller {
     private final SpillIndex spillIndex;
     private final SessionTable sessions;
     private final GroupTable groups;
-    private final OfflineQueueEviction eviction;
+    private final QueueEviction eviction;
     private @Nullable ReplicationStep step;
     private @Nullable ChunkWriter writer;
     private long spillableBeforeBatch;
@@ -75,7 +75,7 @@ public final class QueueSpiller {
             SpillIndex spillIndex,
             SessionTable sessions,
             GroupTable groups,
-            OfflineQueueEviction eviction) {
+            QueueEviction eviction) {
         this.memoryAccount = memoryAccount;
         this.spillIndex = spillIndex;
         this.sessions = sessions;

@@ -25,6 +25,8 @@ import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionState;
 import io.covey.bucket.session.SessionStore;
 import io.covey.bucket.session.SessionTable;
+import io.covey.bucket.share.Activity;
+import io.covey.bucket.share.QueueSize;
 import io.covey.bucket.slot.SlotTable;
 import io.covey.protocol.Message;
 import java.util.ArrayList;
@@ -78,6 +80,7 @@ public final class SpillPlanner {
     private final LongSupplier writer;
     private final BroadcastPlanner broadcasts;
     private final LogEvictionPlanner logs;
+    private final QueueInventory inventory;
     private long plannedBytes;
     private int nextReviewed;
     private int nextReviewedSlot;
@@ -106,7 +109,7 @@ public final class SpillPlanner {
     }
 
     /**
-     * A queue with messages on disk, or a piece of a broadcast log.
+     * A queue with messages on disk, or in the memory of a node that cannot spill, or a piece of a broadcast log.
      *
      * @param offlineSinceMillis when the session disconnected, or the rank of a piece;
      *     {@link #GROUP_OFFLINE} or {@link #CONNECTED}
@@ -141,6 +144,19 @@ public final class SpillPlanner {
 
         /** A Shared Subscription without a connected member ranks after all offline sessions. */
         public static final long GROUP_OFFLINE = Long.MAX_VALUE - 1;
+
+        /** Returns the size under the name of the session, the group or the filter, which all its parts have. */
+        public QueueSize size(long nowMillis) {
+            if (queue.isBroadcastLog()) {
+                return new QueueSize(queue, Activity.IDLE, duplicate ? 0 : queueBytes);
+            }
+            return new QueueSize(
+                    new QueueName(queue.name(), queue.group()),
+                    offlineSinceMillis == CONNECTED
+                            ? Activity.CONNECTED
+                            : Activity.ofOffline(offlineSinceMillis, nowMillis),
+                    queueBytes);
+        }
     }
 
     /**
@@ -156,12 +172,17 @@ public final class SpillPlanner {
             LongSupplier writer) {
         this.writer = writer;
         this.logs = new LogEvictionPlanner(sessions);
+        this.inventory = new QueueInventory(sessions, groups, logs);
         this.broadcasts = new BroadcastPlanner(memoryAccount, sessions, timeMillis);
         this.memoryAccount = memoryAccount;
         this.index = index;
         this.sessions = sessions;
         this.groups = groups;
         this.timeMillis = timeMillis;
+    }
+
+    public QueueInventory inventory() {
+        return inventory;
     }
 
     /** Returns how much memory a {@code Spill} could free at most. */

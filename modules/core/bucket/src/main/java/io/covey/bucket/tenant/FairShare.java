@@ -1,14 +1,17 @@
 package io.covey.bucket.tenant;
 
+import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /** Max-min fairness: when something has to shrink, the largest parts shrink first, to a common size. */
 public final class FairShare {
-    /** The largest tenants cannot use this fraction of a limit. */
-    private static final int RESERVE_DIVISOR = 4;
+    /** The largest tenants or queues cannot use this fraction of a limit. */
+    public static final int RESERVE_DIVISOR = 4;
 
     private FairShare() {}
 
@@ -41,14 +44,22 @@ public final class FairShare {
 
     /** Returns the size to which the larger parts must be cut, so that all together have at most {@code total}. */
     public static long of(LongStream sizes, long total) {
-        long[] sorted = sizes.sorted().toArray();
+        SortedMap<Long, Long> counts = new TreeMap<>();
+        sizes.forEach(size -> counts.merge(size, 1L, Long::sum));
+        return of(counts, total);
+    }
+
+    /** Like {@link #of(LongStream, long)}, for the number of parts of each size. */
+    public static long of(SortedMap<Long, Long> counts, long total) {
+        long parts = counts.values().stream().mapToLong(count -> count).sum();
         long left = Math.max(0, total);
-        for (int i = 0; i < sorted.length; i++) {
-            long share = left / (sorted.length - i);
-            if (sorted[i] > share) {
+        for (Map.Entry<Long, Long> size : counts.entrySet()) {
+            long share = left / parts;
+            if (size.getKey() > share) {
                 return share;
             }
-            left -= sorted[i];
+            left -= size.getKey() * size.getValue();
+            parts -= size.getValue();
         }
         return Long.MAX_VALUE;
     }

@@ -10,6 +10,7 @@ import io.covey.bucket.model.DelayedKey;
 import io.covey.bucket.model.DelayedMessage;
 import io.covey.bucket.model.GroupClaim;
 import io.covey.bucket.model.QueueLimits;
+import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.Will;
 import io.covey.bucket.model.event.ClientEvent;
 import io.covey.protocol.QoS;
@@ -191,6 +192,10 @@ final class CommandSamples extends Samples<Command> {
 
     private void maintenance() {
         add(new MaintenanceCommand.EvictMessages(301));
+        add(new SpaceCommand.MeasureReceivers("t", QoS.AT_LEAST_ONCE, "p"));
+        add(new SpaceCommand.MeasureGroup("$share/g/t"));
+        add(new SpaceCommand.EvictQueues(
+                List.of(new SpaceCommand.EvictQueues.Victim(new QueueName("c", false), 301)), 302));
         add(new MaintenanceCommand.EnforceLimits(301));
         add(new MaintenanceCommand.DeleteSessions(SELECTION));
         add(new MaintenanceCommand.PurgeOldest("c", 301, 302));

@@ -5,9 +5,12 @@ import io.covey.bucket.model.DelayedKey;
 import io.covey.bucket.model.DelayedMessage;
 import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.QueueEntry;
+import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SharedStrategy;
 import io.covey.bucket.model.event.ClientEvent;
+import io.covey.bucket.share.Activity;
+import io.covey.bucket.share.QueueSize;
 import io.covey.bucket.tenant.DeferralPath;
 import io.covey.bucket.tenant.SharedBacklog;
 import io.covey.bucket.tenant.TenantUsage;
@@ -146,6 +149,7 @@ final class ResultSamples extends Samples<Result> {
         List<TenantUsage> usages = List.of(new TenantUsage("acme", 302, 303, 304, 305, 306, 307));
         SharedBacklog backlog = new SharedBacklog(
                 "c", tenantSizes(), new SharedBacklog.Level(308, 309), new SharedBacklog.Level(310, 311), true);
+        add(new Result.QueueSizes(List.of(new QueueSize(new QueueName("c", false), Activity.RECENT, 301, 302))));
         add(new Result.TenantUsages(-301, usages, List.of()));
         add("shared", new Result.TenantUsages(-301, usages, List.of(backlog)));
         add(new Result.PendingSessions(List.of("c"), 301));

@@ -117,11 +117,6 @@ public final class HazelcastBucketGateway implements BucketGateway {
     }
 
     @Override
-    public long excessBytes(int partition) {
-        return buckets.load().excessBytes(partition);
-    }
-
-    @Override
     public boolean exceedsLimits(int partition) {
         return buckets.load().exceedsLimits(partition);
     }

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.bucket.chunk.ChunkRanges;
 import io.covey.bucket.command.Command;
+import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.command.SpaceCommand;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.QueueEntry;
+import io.covey.bucket.share.Shortage;
 import io.covey.cluster.ClusterSettings;
 import io.covey.cluster.ClusterStorage;
 import io.covey.cluster.Replicas;
@@ -32,6 +35,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -207,8 +211,29 @@ class SpilledQueueMoveTest {
         QueueSpill spill = member.node.spill();
         int percent = replicatedBy(member).size() == TestMember.PARTITIONS - 1 ? 87 : 80; // the last one must exceed it
         spill.setDiskLimit(spill.statistics().bytes() / percent * 100);
-        spill.attach((partition, command, confirmed) -> evictions.add(command));
+        spill.attach(new Loads((partition, command, confirmed) -> evictions.add(command)));
         PartitionHost.of(Replicas.hazelcast(member)).load().setLimits(BucketLimits.DEFAULT, true);
+    }
+
+    private interface LoadHandler {
+        void load(int partition, Command command, Runnable confirmed);
+    }
+
+    private record Loads(LoadHandler handler) implements QueueSpill.Submitter {
+        @Override
+        public void load(int partition, MaintenanceCommand.LoadSpilled command, Runnable confirmed) {
+            handler.load(partition, command, confirmed);
+        }
+
+        @Override
+        public void evict(int partition, SpaceCommand.EvictQueues command, Consumer<Boolean> done) {
+            handler.load(partition, command, () -> done.accept(true));
+        }
+
+        @Override
+        public boolean announce(List<Shortage> shortages) {
+            return false;
+        }
     }
 
     private void awaitBlocker(String pattern) {
@@ -221,10 +246,10 @@ class SpilledQueueMoveTest {
         BlockingQueue<Runnable> loads = new LinkedBlockingQueue<>();
         owner.node
                 .spill()
-                .attach((loaded, command, confirmed) -> loads.add(() -> {
+                .attach(new Loads((loaded, command, confirmed) -> loads.add(() -> {
                     owner.confirm(loaded, command);
                     confirmed.run();
-                }));
+                })));
         var opened = (Result.SessionOpened)
                 owner.confirm(partition, TestCluster.open(owner, "c")).results().get(0);
         List<QueueEntry> received = new ArrayList<>();

@@ -37,6 +37,7 @@ public enum FindingKind {
     UNDER_REPLICATED(WARNING, "Stop no node until the replicas are complete."),
     COPYING(WARNING, "Stop no node until the replicas are complete."),
     COPY_STALLED(CRITICAL, "Start the nodes that are down, and check the free space of this one."),
+    BLOCKING_QUEUE(WARNING, "Let its subscriber consume it, raise the limit, or delete it."),
     NEAR_DISK_LIMIT(WARNING, "Raise storage.max-size or add capacity."),
     NEAR_MEMORY_LIMIT(CRITICAL, "Add memory or a node, or delete sessions."),
     MEMORY_FULL(CRITICAL, "Add memory or a node."),

@@ -27,6 +27,10 @@ public record HealthFinding(
         return kind + " " + subject + " " + cause;
     }
 
+    public boolean hasCriticalSeverity() {
+        return severity.equals(CRITICAL);
+    }
+
     public HealthFinding criticalIf(boolean condition) {
         return new HealthFinding(
                 kind, condition ? CRITICAL : severity, subject, cause, count, message, detail, error, remedy);

@@ -42,11 +42,12 @@ public final class HealthVerdict {
                                         NodeFindings.of(node, status.nodes().size()).stream()))
                 .flatMap(part -> part)
                 .filter(finding -> !isExplained(finding, reported))
-                .forEach(finding -> unique.putIfAbsent(
-                        FindingKind.NODE_EXCLUDED.matches(finding) ? finding.subject() : finding.key(), finding));
+                .forEach(finding -> unique.merge(
+                        FindingKind.NODE_EXCLUDED.matches(finding) ? finding.subject() : finding.key(),
+                        finding,
+                        (first, later) -> first.hasCriticalSeverity() || !later.hasCriticalSeverity() ? first : later));
         List<HealthFinding> findings = unique.values().stream()
-                .sorted(Comparator.comparing(
-                                (HealthFinding each) -> !each.severity().equals(HealthFinding.CRITICAL))
+                .sorted(Comparator.comparing((HealthFinding each) -> !each.hasCriticalSeverity())
                         .thenComparingInt(each -> ORDER.indexOf(each.kind()))
                         .thenComparing(HealthFinding::key))
                 .toList();

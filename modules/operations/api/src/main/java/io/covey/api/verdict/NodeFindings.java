@@ -1,5 +1,6 @@
 package io.covey.api.verdict;
 
+import io.covey.api.ClusterApi.BlockingQueue;
 import io.covey.api.ClusterApi.Evictions;
 import io.covey.api.ClusterApi.FailoverMemory;
 import io.covey.api.ClusterApi.MemoryUsage;
@@ -13,6 +14,7 @@ import io.covey.api.health.HealthFinding;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -41,6 +43,9 @@ final class NodeFindings {
         findings.checkState(node);
         if (node.queuesOnDisk() != null) {
             findings.checkDisk(node.queuesOnDisk(), nodes);
+        }
+        if (node.blockingQueues() != null) {
+            node.blockingQueues().forEach(findings::addBlockingQueue);
         }
         if (node.memory().memoryUsage() != null) {
             findings.checkUsage(node.memory().memoryUsage());
@@ -104,6 +109,38 @@ final class NodeFindings {
             found.add(finding(FindingKind.COPYING, "has yet to copy " + disk.missingMessages() + " queued messages")
                     .withCount(disk.missingMessages()));
         }
+    }
+
+    private void addBlockingQueue(BlockingQueue queue) {
+        Long seconds = queue.secondsUntilBlocked();
+        boolean blocks = seconds != null && seconds == 0;
+        String subject =
+                switch (queue.kind()) {
+                    case "group" -> "the queue of the group " + queue.name();
+                    case "broadcast" -> "the backlog of the offline subscribers to " + queue.name();
+                    default -> "the queue of the client " + queue.name();
+                };
+        String topics =
+                "the publishes to " + (queue.filters().isEmpty() ? "its topics" : String.join(", ", queue.filters()));
+        String when = seconds == null ? " if the queues grow" : " in about " + approximate(seconds);
+        found.add(FindingKind.BLOCKING_QUEUE
+                .of(
+                        queue.name(),
+                        subject + (blocks ? " blocks " + topics : " will block " + topics + when) + ". It has "
+                                + String.format(Locale.ROOT, "%.1f", (double) queue.bytes() / MIB) + " MiB on " + name
+                                + ", which count towards " + queue.limit())
+                .criticalIf(blocks)
+                .withCause(queue.kind())
+                .withDetail(queue.deleteCommand())
+                .withRemedy(
+                        queue.deleteCommand().isEmpty()
+                                ? "Let a member consume it, raise the limit, or delete the sessions of all its members."
+                                : "Let its subscriber consume it, raise the limit, or delete it: "
+                                        + queue.deleteCommand()));
+    }
+
+    private static String approximate(long seconds) {
+        return seconds < 120 ? seconds + " s" : seconds < 7_200 ? seconds / 60 + " min" : seconds / 3_600 + " h";
     }
 
     private void checkUsage(MemoryUsage usage) {

@@ -89,6 +89,7 @@ final class BrokerImport {
         result.set("mqtt.queue." + unit, Math.max(0, Math.min(option.number(), maximum("mqtt.queue." + unit))));
         if (option.number() > 0) {
             limit(option, "mqtt.queue.transient-" + unit);
+            result.set("mqtt.queue.overflow", "drop-newest");
         }
     }
 

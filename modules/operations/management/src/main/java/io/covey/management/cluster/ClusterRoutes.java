@@ -2,6 +2,7 @@ package io.covey.management.cluster;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.covey.api.ClusterApi;
+import io.covey.api.ClusterApi.BlockingQueue;
 import io.covey.api.ClusterApi.ClusterStatus;
 import io.covey.api.ClusterApi.ConfigurationDifference;
 import io.covey.api.ClusterApi.FailoverMemory;
@@ -152,6 +153,11 @@ public final class ClusterRoutes implements Routes {
                 .toList();
         boolean drains = !drain.drainProgress().state().equals("serving");
         SpillUsage onDisk = spill.get();
+        List<BlockingQueue> blocking = onDisk.forecasts().stream()
+                .map(forecast -> BlockingQueues.describe(
+                        forecast,
+                        node == null ? List.of() : node.declaredGroups().latest()))
+                .toList();
         long lastScrubMillis = Math.round(meters.sum(Metric.STORAGE_SCRUB_TIMESTAMP_SECONDS) * 1_000);
         ConfigurationState settings = configuration.get();
         List<String> hidden = settings.hiddenKeys();
@@ -180,6 +186,7 @@ public final class ClusterRoutes implements Routes {
                                 (long) meters.sum(Metric.MEMORY_DISCONNECTS),
                                 metrics.dropped(DropReason.SESSION_CLOSED))),
                 onDisk.bytesMax() > 0 ? queuesOnDisk(onDisk) : null,
+                blocking.isEmpty() ? null : blocking,
                 lastScrubMillis > 0 ? lastScrubMillis : null,
                 plugins.isEmpty() ? null : plugins,
                 hidden.isEmpty() ? null : hidden,

@@ -39,6 +39,10 @@ final class ClientDiagnostics {
 
     final Set<String> fullReaders = new TreeSet<>();
 
+    /** The topic of a recent publish that a large or full queue has rejected, and the cause. */
+    @Nullable
+    String blocked;
+
     /** The client's session; null if there is none or the lookup failed. */
     @Nullable
     SessionReport session;

@@ -33,7 +33,8 @@ record Clues(
         ClientHistory.@Nullable Discard discard,
         @Nullable String waitingWill,
         List<Wait> waits,
-        List<String> fullReaders) {
+        List<String> fullReaders,
+        @Nullable String blocked) {
     /** A message that waits. Its reason is text, because another release may know other reasons. */
     record Wait(String topic, String reason, String description, String remedy, String quota, long ageMillis) {
         static Wait of(WaitingPublish publish) {
@@ -84,6 +85,11 @@ record Clues(
                 waits.stream()
                         .flatMap(each -> each.fullReaders().stream())
                         .distinct()
-                        .toList());
+                        .toList(),
+                waits.stream()
+                        .map(ClientWaits::blocked)
+                        .filter(cause -> !cause.isEmpty())
+                        .findFirst()
+                        .orElse(null));
     }
 }

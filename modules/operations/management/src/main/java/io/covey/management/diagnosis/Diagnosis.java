@@ -53,6 +53,9 @@ final class Diagnosis {
         }
         facts.publishWaits.forEach(this::addPublishWait);
         facts.fullReaders.forEach(reader -> add(Finding.RECEIPT_READER_FULL, "reader", reader));
+        if (facts.blocked != null) {
+            add(Finding.PUBLISH_BLOCKED, "blocked", facts.blocked);
+        }
         if (facts.payload != null) {
             return explainPublisher();
         }

@@ -368,6 +368,7 @@ public final class ExplainRoutes implements Routes {
             facts.waitingWill = clue.waitingWill() == null ? facts.waitingWill : clue.waitingWill();
             facts.publishWaits.addAll(clue.waits());
             facts.fullReaders.addAll(clue.fullReaders());
+            facts.blocked = clue.blocked() == null ? facts.blocked : clue.blocked();
             facts.publishedAlike.addAll(clue.alike());
         }
 

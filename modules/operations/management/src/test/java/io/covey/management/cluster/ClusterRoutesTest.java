@@ -8,6 +8,7 @@ import io.covey.broker.Node;
 import io.covey.broker.rpc.ScatterGatherResult;
 import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.QueueName;
+import io.covey.bucket.share.BlockForecast;
 import io.covey.bucket.spill.SpillPlanner.Summary;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationLoader;
@@ -126,8 +127,8 @@ class ClusterRoutesTest {
     void reportsQueuesOnDisk() throws Exception {
         Summary largest = new Summary(new QueueName("backend", false), 0, 7, 700, 600);
 
-        JsonObject node =
-                node(new SpillUsage(9, 800, 1_000, 666, 900, 60, List.of(largest), new SpillUsage.Copy(4, 2, 1, 50)));
+        JsonObject node = node(new SpillUsage(
+                9, 800, 1_000, 666, 900, 60, List.of(largest), List.of(), new SpillUsage.Copy(4, 2, 1, 50)));
 
         assertThat(node.getJsonObject("queuesOnDisk"))
                 .isEqualTo(
@@ -180,7 +181,7 @@ class ClusterRoutesTest {
 
     @Test
     void omitsTheForecastIfQueuesAreNotGrowing() throws Exception {
-        JsonObject node = node(new SpillUsage(0, 0, 1_000, 666, 0, -1, List.of(), SpillUsage.NONE.copy()));
+        JsonObject node = node(new SpillUsage(0, 0, 1_000, 666, 0, -1, List.of(), List.of(), SpillUsage.NONE.copy()));
 
         assertThat(node.getJsonObject("queuesOnDisk").fieldNames()).doesNotContain("secondsUntilFull");
     }
@@ -197,6 +198,23 @@ class ClusterRoutesTest {
         assertThat(own.getString("name")).isEqualTo("a");
         assertThat(own.getJsonArray("reasons").encode()).contains("shows only this node");
         assertThat(own.getValue("formatVersion")).isNull();
+    }
+
+    @Test
+    void namesBlockingQueuesWithACommandThatAShellTakesLiterally() throws Exception {
+        List<BlockForecast> forecasts = List.of(
+                new BlockForecast(new QueueName("-it's $x", false), 9, List.of("a/#"), "storage.max-size", 0),
+                new BlockForecast(QueueName.ofBroadcastLog("all"), 8, List.of("all"), "the volume", -1));
+
+        JsonObject node = node(new SpillUsage(0, 0, 0, 0, 0, -1, List.of(), forecasts, SpillUsage.NONE.copy()));
+
+        JsonObject session = node.getJsonArray("blockingQueues").getJsonObject(0);
+        assertThat(session.getString("deleteCommand")).isEqualTo("covey kick --delete -- '-it'\\''s $x'");
+        assertThat(session.getLong("secondsUntilBlocked")).isZero();
+        JsonObject broadcast = node.getJsonArray("blockingQueues").getJsonObject(1);
+        assertThat(broadcast.getString("deleteCommand"))
+                .isEqualTo("covey sessions --offline 7d --delete --dry-run '*'");
+        assertThat(broadcast.fieldNames()).doesNotContain("secondsUntilBlocked");
     }
 
     @Test

@@ -237,7 +237,7 @@ public final class ClusterBackend implements Backend {
     @Override
     public void attach(Node node) {
         NodeState state = node.state();
-        member().spill().attach(node::load);
+        member().spill().attach(new QueueSubmitter(node));
         member().awaitRoutes(state::serving);
         member().attach(
                         departure -> state.bucketTerm(System.nanoTime() / 1_000_000, departure),

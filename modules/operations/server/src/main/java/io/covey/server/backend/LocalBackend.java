@@ -244,7 +244,7 @@ public final class LocalBackend implements Backend {
         if (opened != null) {
             opened.listenForFull(attached::storageFull);
         }
-        buckets().spill().attach(attached::load);
+        buckets().spill().attach(new QueueSubmitter(attached));
         attached.ownedPartitions(buckets().ownedPartitions());
         attached.start(buckets().begin(incarnation));
     }

@@ -353,6 +353,7 @@ public final class NodeStorage implements StorageEvents, AutoCloseable {
                 now.fileBytes(),
                 now.secondsUntilFull(),
                 now.largest(),
+                now.forecasts(),
                 new SpillUsage.Copy(
                         now.missingMessages(),
                         now.incompletePartitions(),

@@ -21,7 +21,6 @@ public final class ActiveLimits {
     private final RunningNode running;
     private volatile Configuration configuration;
     private volatile NodeSettings node;
-    private volatile boolean evicts;
 
     public ActiveLimits(ServerSettings started, ConnectionGate gate, BucketMemoryTracker buckets, RunningNode running) {
         this.started = started;
@@ -30,8 +29,7 @@ public final class ActiveLimits {
         this.running = running;
         configuration = started.configuration();
         node = started.node();
-        evicts = started.evicts(started.buckets());
-        buckets.setLimits(started.buckets(), evicts);
+        buckets.setLimits(started.buckets(), LimitReader.evicts(configuration));
     }
 
     /** Returns the settings for a new incarnation. */
@@ -59,8 +57,7 @@ public final class ActiveLimits {
                 .with(new NodeSettings.QueueSettings(limits.queueMessagesMax(), limits.queueBytesMax()));
         gate.limit(LimitReader.connections(now), LimitReader.clients(now));
         gate.limitPackets(now.get(MqttKeys.MAX_PACKET_SIZE));
-        evicts = started.evicts(limits);
-        buckets.setLimits(limits, evicts);
+        buckets.setLimits(limits, LimitReader.evicts(now));
         started.auth().tenancy().change(now);
         configuration = now;
         node = changed;
@@ -77,11 +74,6 @@ public final class ActiveLimits {
         if (started.auth().tenancy().isEnabled()) {
             incarnation.limitTenants(TenantReader.quotas(configuration));
         }
-    }
-
-    /** Returns whether a full node evicts queued messages instead of rejecting publishes. */
-    public boolean evicts() {
-        return evicts;
     }
 
     /** Returns the active value of {@code cluster.exclude-degraded}. */

@@ -143,13 +143,11 @@ public final class LimitReader {
     }
 
     /**
-     * Returns the limits of a connection's queues. A transient queue drops messages only by an explicit policy. Default
-     * sizes grow with the packet size, so that they hold the same number of the largest messages.
+     * Returns the limits of a connection's queues. Default sizes grow with the packet size, so that they
+     * hold the same number of the largest messages.
      */
     private static SessionSettings.QueueSettings connectionQueues(Configuration configuration) {
-        QueueOverflow overflow = configuration.isSet(MqttKeys.QUEUE_OVERFLOW)
-                ? overflow(configuration.get(MqttKeys.QUEUE_OVERFLOW))
-                : QueueOverflow.REFUSE;
+        QueueOverflow overflow = overflow(configuration.get(MqttKeys.QUEUE_OVERFLOW));
         boolean drops = overflow != QueueOverflow.REFUSE;
         long packetMib = (configuration.get(MqttKeys.MAX_PACKET_SIZE) + MIB - 1) / MIB;
         int defaultMessages = drops ? DROPPING_QUEUE_MESSAGES : Integer.MAX_VALUE;
@@ -255,6 +253,13 @@ public final class LimitReader {
                 messages > 0 ? messages : unset.queueMessagesMax(),
                 bytes > 0 ? bytes : unset.queueBytesMax(),
                 overflow(configuration.get(MqttKeys.QUEUE_OVERFLOW)));
+    }
+
+    /** Returns whether a full disk or memory evicts queued messages. An explicit {@code refuse} for queues forbids that. */
+    public static boolean evicts(Configuration configuration) {
+        return configuration.get(MqttKeys.MEMORY_OVERFLOW).equals("drop-longest-absent")
+                && !(configuration.isSet(MqttKeys.QUEUE_OVERFLOW)
+                        && configuration.get(MqttKeys.QUEUE_OVERFLOW).equals("refuse"));
     }
 
     static QueueOverflow overflow(String name) {

@@ -5,7 +5,6 @@ import io.covey.bridge.settings.BridgeSettings;
 import io.covey.broker.spi.NodeSettings;
 import io.covey.bucket.eviction.OfflineDropCounts;
 import io.covey.bucket.model.BucketLimits;
-import io.covey.bucket.model.QueueOverflow;
 import io.covey.cluster.ClusterSettings;
 import io.covey.config.AddressRange;
 import io.covey.config.ClusterKeys;
@@ -290,18 +289,10 @@ public record ServerSettings(
     /** Returns the policy for evicting messages of offline clients when memory is low. */
     public BucketMemoryTracker.EvictionPolicy sessionMaintenance(Consumer<OfflineDropCounts> lost) {
         return new BucketMemoryTracker.EvictionPolicy(
-                evicts(buckets),
+                LimitReader.evicts(configuration),
                 lost,
                 buckets.bucketBytesMax(),
                 node.session().expiry().sessionSecondsMax());
-    }
-
-    /** Returns whether messages of offline clients are evicted under these limits when memory or disk space is low. */
-    public boolean evicts(BucketLimits limits) {
-        // An operator who chose to reject publishes to a full queue does not want messages evicted under memory
-        // pressure either.
-        return configuration.get(MqttKeys.MEMORY_OVERFLOW).equals("drop-longest-absent")
-                && limits.queueOverflow() != QueueOverflow.REFUSE;
     }
 
     /** In a cluster, each event loop sends its own messages to the other nodes, so fewer loops batch better. */

@@ -178,20 +178,22 @@ class ChangeEffectTest {
                             probe.id("sleeper") + ": loses topics of its subscription night/1");
             assertThat(covey("users", "change", "shop", "--rule", "allow publish day/#", "--dry-run"))
                     .contains("may no longer publish to night/2");
-            assertThat(covey("configuration", "mqtt.queue.messages=5", "mqtt.queue.overflow=refuse", "--dry-run"))
-                    .contains("no message dropped");
             assertThat(covey("configuration", "mqtt.queue.messages=5", "--dry-run"))
+                    .contains("no message dropped");
+            assertThat(covey("configuration", "mqtt.queue.messages=5", "mqtt.queue.overflow=drop-newest", "--dry-run"))
                     .contains(
                             "would change mqtt.queue.messages",
                             "up to 9 queued messages of 2 sessions",
                             "nothing was changed");
             assertThat(queued(probe, "sleeper") + queued(probe, "lazy")).isEqualTo(19);
 
-            assertThat(covey("configuration", "mqtt.queue.messages=5")).contains("up to 9 queued messages");
+            assertThat(covey("configuration", "mqtt.queue.messages=5", "mqtt.queue.overflow=drop-newest"))
+                    .contains("up to 9 queued messages");
             Waiting.untilDone(
                     "the queues are trimmed", () -> assertThat(queued(probe, "sleeper") + queued(probe, "lazy"))
                             .isEqualTo(10));
             covey("configuration", "--reset", "mqtt.queue.messages");
+            covey("configuration", "--reset", "mqtt.queue.overflow");
         }
     }
 

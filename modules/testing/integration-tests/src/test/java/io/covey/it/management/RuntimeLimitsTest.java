@@ -50,7 +50,8 @@ class RuntimeLimitsTest {
     @Test
     @Tag("faults")
     void restartedNodesDropNothingByTheLimitInTheirFile() throws Exception {
-        try (ClusterProcesses cluster = ClusterProcesses.start(3, List.of("mqtt.queue.messages=" + LIMIT_IN_FILE))) {
+        try (ClusterProcesses cluster = ClusterProcesses.start(
+                3, List.of("mqtt.queue.messages=" + LIMIT_IN_FILE, "mqtt.queue.overflow=drop-newest"))) {
             configure(cluster.node(0), "mqtt.queue.messages=1000000");
             for (String clientId : SESSIONS) {
                 try (Wire wire = NumberedBacklog.connect(cluster.node(0), clientId)) {

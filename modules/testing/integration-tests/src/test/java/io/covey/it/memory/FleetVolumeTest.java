@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.it.ConnectBytes;
 import io.covey.it.Mqtt;
+import io.covey.it.NodeMetrics;
 import io.covey.it.NodeProcess;
+import io.covey.it.NumberedBacklog;
 import io.covey.it.Packet;
 import io.covey.it.SmallVolume;
 import io.covey.it.Wire;
@@ -15,13 +17,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A backend pipelines more for an offline fleet than the volume holds. The node must evict, and reject nobody. */
+/** A backend pipelines more for an offline fleet than the volume holds. The limit must act before the volume is full. */
 @Tag("memory")
 @Timeout(600)
 class FleetVolumeTest {
@@ -31,12 +32,15 @@ class FleetVolumeTest {
     private SmallVolume volume;
     private NodeProcess node;
 
-    @BeforeEach
-    void start() throws Exception {
+    private void start(String overflow) throws Exception {
         volume = SmallVolume.mount(NodeProcess.newData("fleet-volume"), 1_024);
         int[] ports = LoopbackPorts.free(2);
         node = NodeProcess.start(
-                "fleet-volume", ports[0], ports[1], volume.path().resolve("data"), List.of());
+                "fleet-volume",
+                ports[0],
+                ports[1],
+                volume.path().resolve("data"),
+                List.of("mqtt.memory-overflow=" + overflow));
         node.awaitReady();
     }
 
@@ -52,7 +56,33 @@ class FleetVolumeTest {
 
     @ParameterizedTest
     @CsvSource({"1, 250000, 150", "100, 20000, 2400"})
-    void theLimitActsBeforeTheVolumeIsFull(int topics, int payloadBytes, int messages) throws Exception {
+    void evictionRejectsNobody(int topics, int payloadBytes, int messages) throws Exception {
+        start("drop-longest-absent");
+
+        assertThat(flood(topics, payloadBytes, messages)).isZero();
+
+        assertThat(node.get("/metrics")).containsPattern("reason=\"absent_session\"\\} [1-9]");
+        assertThat(node.log()).doesNotContain("ERROR");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 250000, 150", "100, 20000, 2400"})
+    void rejectionLosesNothingAndLeavesSpaceForASmallQueue(int topics, int payloadBytes, int messages)
+            throws Exception {
+        start("refuse");
+        NumberedBacklog small = NumberedBacklog.create(node, "small");
+
+        assertThat(flood(topics, payloadBytes, messages)).isBetween(1, messages * 3 / 4);
+
+        small.publish(node, 2);
+        small.consumeAll(node);
+        assertThat(NodeMetrics.of(node).sum("mqtt_messages_dropped_total")).isZero();
+        assertThat(node.log()).doesNotContain("ERROR");
+    }
+
+    /** Returns the number of rejected messages. */
+    private int flood(int topics, int payloadBytes, int messages) throws Exception {
+        int rejected = 0;
         String rows = IntStream.range(0, DEVICES)
                 .mapToObj(i -> "d" + i + ",to/" + i % topics + ",1\\n")
                 .collect(Collectors.joining());
@@ -64,9 +94,7 @@ class FleetVolumeTest {
             assertThat(backend.next(Packet.CONNACK).code()).isZero();
             for (int i = 0; i < messages + UNACKNOWLEDGED_MAX; i++) {
                 if (i >= UNACKNOWLEDGED_MAX) {
-                    assertThat(backend.next(Packet.PUBACK).code())
-                            .as("after %d messages", i)
-                            .isZero();
+                    rejected += backend.next(Packet.PUBACK).code() == 0 ? 0 : 1;
                 }
                 if (i < messages) {
                     backend.send(backend.make.publish("to/" + i % topics, i + "x".repeat(payloadBytes), 1, i + 1));
@@ -74,7 +102,6 @@ class FleetVolumeTest {
             }
         }
 
-        assertThat(node.get("/metrics")).containsPattern("reason=\"absent_session\"\\} [1-9]");
-        assertThat(node.log()).doesNotContain("ERROR");
+        return rejected;
     }
 }

@@ -1,6 +1,7 @@
 package io.covey.it.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.covey.it.BesideOthers;
 import io.covey.it.ConnectBytes;
@@ -11,6 +12,7 @@ import io.covey.it.NodeMetrics;
 import io.covey.it.Packet;
 import io.covey.it.Waiting;
 import io.covey.it.Wire;
+import java.io.IOException;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,13 +58,22 @@ class FullNodeTest {
                             .code())
                     .isZero();
             // The disconnected consumers have left a little space.
-            for (int i = 0; i < 40; i++) {
-                device.retain("padding/" + i, "x".repeat(30_000), 1);
+            try (Wire padding = node.open(Mqtt.V311)) {
+                padding.send(new ConnectBytes(Mqtt.V311, "flood-padding")
+                                .persistent()
+                                .bytes())
+                        .next(Packet.CONNACK);
+                assertThatThrownBy(() -> {
+                            for (int i = 0; i < 200; i++) {
+                                padding.retain("padding/" + i, "x".repeat(30_000), 1);
+                            }
+                        })
+                        .as("a retained message that is not stored is not acknowledged")
+                        .isInstanceOfAny(AssertionError.class, IOException.class);
             }
-            device.subscribe("device/#", 1).retain("device/online", "yes", 1).receive("device/online", "yes");
+            device.subscribe("device/#", 1);
             device.publish("device/temperature", "21", 1).receive("device/temperature", "21");
 
-            assertThat(node.process.log()).contains("reason=retained_full");
             Waiting.untilDone("holders are estimated", () -> assertThat(node.status())
                     .contains(
                             "rejects more of the kind 'retained'",

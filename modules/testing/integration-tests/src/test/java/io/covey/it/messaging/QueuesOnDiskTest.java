@@ -106,7 +106,8 @@ class QueuesOnDiskTest {
 
     @Test
     void atTheDiskLimitAHugeQueueLosesItsOldestMessagesAndOthersKeepTheirs() throws Exception {
-        NodeProcess node = start(NodeProcess.newData("spilling"), "storage.max-size=20MB");
+        NodeProcess node = start(
+                NodeProcess.newData("spilling"), "storage.max-size=20MB", "mqtt.memory-overflow=drop-longest-absent");
         NumberedBacklog small = NumberedBacklog.create(node, "small");
         small.publish(node, 5);
         NumberedBacklog huge = NumberedBacklog.create(node, "huge");
@@ -121,18 +122,21 @@ class QueuesOnDiskTest {
     }
 
     @Test
-    void atTheDiskLimitPublishersCanBeRejectedInstead() throws Exception {
-        NodeProcess node =
-                start(NodeProcess.newData("spilling"), "storage.max-size=10MB", "mqtt.memory-overflow=refuse");
+    void atTheDiskLimitPublishersAreRejectedByDefault() throws Exception {
+        NodeProcess node = start(NodeProcess.newData("spilling"), "storage.max-size=10MB");
         NumberedBacklog backlog = NumberedBacklog.create(node, "kept");
 
         assertThatThrownBy(() -> backlog.publish(node, MEGABYTES))
                 .isInstanceOfAny(AssertionError.class, IOException.class);
 
-        assertThat(backlog.published()).isBetween(1_000, 2_000);
-        assertThat(node.get("/metrics")).contains("covey_storage_full 1.0");
+        assertThat(backlog.published()).isBetween(750, 2_000);
+        Waiting.until("the queue blocks its topic", () -> node.get("/metrics")
+                .contains("covey_queue_until_blocked_seconds 0.0"));
+        assertThat(node.get("/metrics")).contains("covey_storage_full 0.0");
+
         backlog.consume(node, backlog.published() - 1);
-        Waiting.until("publishes are accepted", () -> node.get("/metrics").contains("covey_storage_full 0.0"));
+        Waiting.until("publishes are accepted", () -> node.get("/metrics")
+                .contains("covey_queue_until_blocked_seconds -1.0"));
     }
 
     @Test

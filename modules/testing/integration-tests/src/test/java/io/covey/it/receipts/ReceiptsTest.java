@@ -217,7 +217,7 @@ class ReceiptsTest {
 
     @Test
     void explainNamesAForgottenReaderAndWaitsContinue() throws Exception {
-        ReceiptNode small = new ReceiptNode(List.of("mqtt.queue.messages=2"));
+        ReceiptNode small = new ReceiptNode(List.of("mqtt.queue.messages=2", "mqtt.queue.overflow=drop-newest"));
         try {
             small.connect("backend", "forgotten")
                     .subscribe("$events/delivery_dropped", 2)
@@ -254,7 +254,7 @@ class ReceiptsTest {
     @Test
     void aConnectedReaderWithASmallQueueGetsEveryReceipt() throws Exception {
         int count = 8_000;
-        ReceiptNode small = new ReceiptNode(List.of("mqtt.queue.messages=1000"));
+        ReceiptNode small = new ReceiptNode(List.of("mqtt.queue.messages=1000", "mqtt.queue.overflow=drop-newest"));
         try {
             Wire reader = small.connect("backend", "reader").subscribe("$events/delivery_dropped", 1);
             for (int i = 0; i < count / 1_000; i++) {

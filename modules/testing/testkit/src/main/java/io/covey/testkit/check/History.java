@@ -1,6 +1,5 @@
 package io.covey.testkit.check;
 
-import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.SharedStrategy;
 import io.covey.protocol.Property;
 import io.covey.protocol.QoS;
@@ -133,7 +132,7 @@ public final class History {
     public History(EventQueue events, Scenario scenario) {
         this.events = events;
 
-        this.refuses = scenario.overflow() == QueueOverflow.REFUSE;
+        this.refuses = scenario.rejectsPublishes();
         this.overflows = scenario.has(Scenario.Feature.SMALL_QUEUES);
         this.wills = new WillChecker(events, this);
         this.retained = new RetainedHistory(events);

@@ -52,6 +52,18 @@ final class BroadcastDevice extends SimulatedReceiver {
         }
     }
 
+    /** Records that the publisher got an error. A full queue may still have let the message reach this device. */
+    void rejected(Notice notice) {
+        expected.remove(notice);
+        checkSent(notice);
+    }
+
+    private void checkSent(Notice notice) {
+        if (notice.unsent && seen.get(notice.number)) {
+            throw violation("received " + notice + ", which was rejected for a fair share");
+        }
+    }
+
     private boolean isSubscribed() {
         return firstAfterSubAck >= 0;
     }
@@ -115,16 +127,19 @@ final class BroadcastDevice extends SimulatedReceiver {
         if (qos == null || !publish.topic().equals(notice.topic) || (afterSubAck && publish.qos() != qos)) {
             throw violation("received " + notice + " on " + publish.topic() + " at " + publish.qos());
         }
-        boolean publishedTwice = notice.qos == QoS.AT_LEAST_ONCE && notice.transmissions > 1;
+        boolean publishedTwice = (notice.qos == QoS.AT_LEAST_ONCE || notice.rejectable) && notice.transmissions > 1;
         if (seen.get(notice.number)) {
             boolean redelivered = publish.qos() == QoS.AT_LEAST_ONCE && publish.dup();
             if (!publishedTwice && !redelivered) {
                 throw violation("received " + notice + " twice");
             }
-        } else if (afterSubAck && !(publishedTwice && notice.expires)) { // a late copy may outlive the first
+        } else if (afterSubAck
+                && !notice.rejected
+                && !(publishedTwice && notice.expires)) { // a late copy may outlive the first
             checkOrder(notice);
         }
         seen.set(notice.number);
+        checkSent(notice);
     }
 
     private void checkOrder(Notice notice) {

@@ -37,6 +37,7 @@ public final class SimulatedBroadcasts implements SimulatedFeature {
     private final EventQueue events;
     private final Tampering tampering;
     private final int size;
+    private final boolean rejects;
     private final List<BroadcastDevice> devices = new ArrayList<>();
     private final List<Backend> backends = new ArrayList<>();
     private final List<Notice> notices = new ArrayList<>();
@@ -50,6 +51,14 @@ public final class SimulatedBroadcasts implements SimulatedFeature {
         final QoS qos;
         final boolean expires;
         int transmissions;
+
+        /** Whether a transmission may have been rejected, so that the next counts as a new message. */
+        boolean rejectable;
+
+        boolean rejected;
+
+        /** Whether its only transmission was rejected before the fan-out, so that no device may get it. */
+        boolean unsent;
 
         private Notice(int number, String backend, String topic, QoS qos, boolean expires) {
             this.number = number;
@@ -69,11 +78,15 @@ public final class SimulatedBroadcasts implements SimulatedFeature {
         this.world = world;
         this.events = world.events();
         this.tampering = tampering;
+        this.rejects = scenario.rejectsPublishes();
         this.size = Scenario.PARTITIONS * (scenario.audienceMin() + 3);
     }
 
-    /** Returns whether a run has the fleet. Its check does not allow for full queues. */
+    /** Returns whether a run has the fleet. Its check does not allow for queues that drop messages. */
     public static boolean arePartOf(long seed, Tampering tampering, Scenario scenario) {
+        if (scenario.rejectsPublishes()) {
+            return tampering == Tampering.NONE;
+        }
         int digit = Math.floorMod(seed, 10);
         return !scenario.has(Scenario.Feature.SMALL_QUEUES)
                 && (tampering == Tampering.NONE ? digit == 2 || digit == 9 : tampering == Tampering.BROADCAST_REPLACED);
@@ -117,6 +130,7 @@ public final class SimulatedBroadcasts implements SimulatedFeature {
                 : events.chance(0.7) ? EVERYONE : "$notices/" + events.between(0, REGIONS - 1);
         QoS qos = events.chance(0.5) ? QoS.AT_LEAST_ONCE : QoS.EXACTLY_ONCE;
         Notice notice = new Notice(notices.size(), backend, topic, qos, events.chance(0.1));
+        notice.rejectable = rejects;
         notices.add(notice);
         devices.forEach(device -> device.expect(notice));
         return notice;
@@ -197,17 +211,30 @@ public final class SimulatedBroadcasts implements SimulatedFeature {
 
         @Override
         protected void packet(ControlPacket packet) {
-            if ((packet instanceof PubAck ack && ack.reason().isError())
-                    || (packet instanceof PubRec rec && rec.reason().isError())) {
-                throw new History.InvariantViolated("[broadcasts] " + inFlight + " was rejected: " + packet);
-            }
-            if (packet instanceof PubRec) {
+            if (packet instanceof PubAck ack && ack.reason().isError()) {
+                rejected(ack.properties());
+            } else if (packet instanceof PubRec rec && rec.reason().isError()) {
+                rejected(rec.properties());
+            } else if (packet instanceof PubRec) {
                 released = true;
                 transmit();
             } else if (packet instanceof PubAck || packet instanceof PubComp) {
                 inFlight = null;
                 publishLater();
             }
+        }
+
+        private void rejected(Properties response) {
+            Notice notice = Objects.requireNonNull(inFlight);
+            String cause = Objects.requireNonNullElse(response.string(Property.REASON_STRING), "");
+            if (!rejects) {
+                throw new History.InvariantViolated("[broadcasts] " + notice + " was rejected: " + cause);
+            }
+            notice.rejected = true;
+            notice.unsent = notice.transmissions == 1 && cause.contains("fair share");
+            devices.forEach(device -> device.rejected(notice));
+            inFlight = null;
+            publishLater();
         }
 
         @Override

@@ -114,7 +114,7 @@ public record Scenario(
         if (!features.contains(Feature.SMALL_QUEUES) || events.chance(0.5)) {
             features.remove(Feature.SMALL_QUEUES);
             BucketLimits limits = BucketLimits.DEFAULT;
-            return new Scenario(hosts, backups, limits.queueMessagesMax(), limits.queueOverflow(), features, spill);
+            return new Scenario(hosts, backups, limits.queueMessagesMax(), QueueOverflow.REFUSE, features, spill);
         }
         features.remove(Feature.WILLS);
         features.remove(Feature.RETAINED);
@@ -174,6 +174,11 @@ public record Scenario(
     /** Returns the threshold for spreading a group: reached immediately, during the faults, or rarely. */
     public int spreadAfter() {
         return List.of(10, 60, GroupLayout.SPREAD_AFTER).get(features.size() % 3);
+    }
+
+    /** Returns whether queues are small and have the default policy, so that publishes are rejected and none is lost. */
+    public boolean rejectsPublishes() {
+        return has(Feature.SMALL_QUEUES) && overflow == QueueOverflow.REFUSE;
     }
 
     public boolean has(Feature feature) {

@@ -1,6 +1,5 @@
 package io.covey.testkit.scenario;
 
-import io.covey.bucket.model.QueueOverflow;
 import io.covey.testkit.scenario.Scenario.Feature;
 
 /** A deliberate bug injected at an interface of the core. The simulation's checks must detect each one. */
@@ -130,7 +129,7 @@ public enum Tampering {
             case STRATEGY_IGNORED, STALL_TIMEOUT_TOO_SHORT ->
                 scenario.has(Feature.SHARED_BY_SESSIONS) && scenario.strategy().isOrdered();
             case HINT_BEFORE_CONFIRMATION -> scenario.has(Feature.SLOW_BACKUPS);
-            case REFUSAL_IGNORED -> scenario.overflow() == QueueOverflow.REFUSE;
+            case REFUSAL_IGNORED -> scenario.rejectsPublishes();
             case TRANSIENT_QUEUE_DROPS -> hasSlowConsumersIn(scenario);
             case STALE_SIDE_RESUMES -> scenario.hasTwoSplits();
             case STALLED_CONSUMERS_COUNTED ->

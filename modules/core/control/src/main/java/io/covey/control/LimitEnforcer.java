@@ -4,16 +4,12 @@ import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import java.util.Arrays;
 
-/**
- * Triggers eviction in the buckets that this node owns when memory runs low. The buckets evict messages of offline
- * sessions, starting with the session offline longest. Also applies lowered limits to existing sessions. Confined to
- * the control's event loop.
- */
-final class QueueEvictor {
-    /** The interval between checks of each bucket. A full node rejects messages until the next check. */
+/** Applies lowered limits to the sessions in the buckets that this node owns. Confined to the control's event loop. */
+final class LimitEnforcer {
+    /** The interval between checks of each bucket.  */
     static final int CHECK_MILLIS = 50;
 
-    /** The backoff after a bucket had nothing to evict. */
+    /** The backoff after a bucket had nothing to drop. */
     static final int BACKOFF_MILLIS = 10_000;
 
     private final BucketCommands buckets;
@@ -24,11 +20,11 @@ final class QueueEvictor {
     private long checkedMillis = Long.MIN_VALUE / 2;
 
     /**
-     * Creates an evictor that owns no partitions yet.
+     * Creates an enforcer that owns no partitions yet.
      *
      * @param expirySecondsMax the maximum Session Expiry Interval
      */
-    QueueEvictor(BucketCommands buckets, long expirySecondsMax) {
+    LimitEnforcer(BucketCommands buckets, long expirySecondsMax) {
         this.buckets = buckets;
         this.expirySecondsMax = expirySecondsMax;
         this.owned = new boolean[buckets.partitionCount()];
@@ -58,10 +54,7 @@ final class QueueEvictor {
     }
 
     private void check(int partition, long nowMillis) {
-        long excess = buckets.excessBytes(partition);
-        if (excess > 0) {
-            submit(partition, new MaintenanceCommand.EvictMessages(excess), nowMillis);
-        } else if (buckets.exceedsLimits(partition)) {
+        if (buckets.exceedsLimits(partition)) {
             submit(partition, new MaintenanceCommand.EnforceLimits(expirySecondsMax), nowMillis);
         }
     }

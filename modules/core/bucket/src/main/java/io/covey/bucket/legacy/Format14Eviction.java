@@ -1,5 +1,6 @@
-package io.covey.bucket.eviction;
+package io.covey.bucket.legacy;
 
+import io.covey.bucket.eviction.QueueEviction;
 import io.covey.bucket.group.GroupBacklog;
 import io.covey.bucket.group.GroupTable;
 import io.covey.bucket.memory.MemoryAccount;
@@ -22,11 +23,10 @@ import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
 /**
- * Frees memory by evicting queued messages of offline sessions. The session that has been offline longest is evicted
- * first, oldest message first. Shared Subscription groups without a connected member come last. Tenants
- * above their fair share of the bucket go before all others.
+ * Replays the evictions from memory of format 14 and earlier, in which each bucket selected the victims by itself: the
+ * sessions that had been offline longest, then groups without a connected member, and tenants above their fair share first.
  */
-public final class OfflineQueueEviction {
+public final class Format14Eviction {
     /** The maximum number of entries evicted per call, which keeps a call to a few milliseconds. */
     private static final int ENTRIES_MAX = 100_000;
 
@@ -38,26 +38,14 @@ public final class OfflineQueueEviction {
     private final MemoryAccount memoryAccount;
     private final SessionTable sessions;
     private final GroupTable groups;
-    private OfflineDropCounts losses = new OfflineDropCounts();
+    private final QueueEviction counts;
 
-    public OfflineQueueEviction(MemoryAccount memoryAccount, SessionTable sessions, GroupTable groups) {
+    public Format14Eviction(
+            MemoryAccount memoryAccount, SessionTable sessions, GroupTable groups, QueueEviction counts) {
+        this.counts = counts;
         this.memoryAccount = memoryAccount;
         this.sessions = sessions;
         this.groups = groups;
-    }
-
-    /** Returns and resets the counts of evicted messages. */
-    public OfflineDropCounts takeEvictionCounts() {
-        OfflineDropCounts taken = losses;
-        if (taken.messages() > 0) {
-            losses = new OfflineDropCounts();
-        }
-        return taken;
-    }
-
-    /** Counts messages that were dropped from the queue of a session or group with these filters. */
-    public void countEvicted(List<String> filters, long messages) {
-        losses.count(filters, messages);
     }
 
     /**
@@ -127,7 +115,7 @@ public final class OfflineQueueEviction {
                 all++;
             }
             if (lost > 0) {
-                countEvicted(durable.filters(), lost);
+                counts.countEvicted(durable.filters(), lost);
             }
         }
         for (GroupBacklog group : groups.backlogs()) {
@@ -140,7 +128,7 @@ public final class OfflineQueueEviction {
                 dropped++;
             }
             if (dropped > 0) {
-                countEvicted(List.of(group.name().name()), dropped);
+                counts.countEvicted(List.of(group.name().name()), dropped);
                 all += dropped;
             }
         }

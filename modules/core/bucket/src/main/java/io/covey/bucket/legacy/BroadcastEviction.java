@@ -1,4 +1,4 @@
-package io.covey.bucket.eviction;
+package io.covey.bucket.legacy;
 
 import io.covey.bucket.broadcast.BroadcastLog;
 import io.covey.bucket.broadcast.BroadcastReader;
@@ -19,7 +19,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evicts from queues in memory whose oldest messages may be broadcasts, for one pass of {@link OfflineQueueEviction}. A
+ * Evicts from queues in memory whose oldest messages may be broadcasts, for one pass of {@link Format14Eviction}. A
  * log drops a message for all its receivers, so the connected ones get their own entries first.
  */
 final class BroadcastEviction {

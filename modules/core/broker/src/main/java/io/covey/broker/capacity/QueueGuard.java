@@ -1,0 +1,297 @@
+package io.covey.broker.capacity;
+
+import io.covey.broker.lane.Lanes;
+import io.covey.broker.publish.Publication;
+import io.covey.broker.publish.PublishFeatures;
+import io.covey.broker.publish.RouteCache;
+import io.covey.broker.publish.StageHook;
+import io.covey.broker.runtime.RepeatingTimer;
+import io.covey.broker.runtime.ShardStatus;
+import io.covey.broker.spi.MessageSource;
+import io.covey.broker.waiting.PublishWait;
+import io.covey.bucket.command.Result;
+import io.covey.bucket.command.SpaceCommand;
+import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.QueueEntry;
+import io.covey.bucket.model.QueueName;
+import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.share.QueueSize;
+import io.covey.bucket.share.Shortage;
+import io.covey.control.EventLoop;
+import io.covey.protocol.Message;
+import io.covey.protocol.QoS;
+import io.covey.protocol.topic.Namespace;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Measures the queues of a publish before it is retained or fanned out, and rejects it if one is full or above its fair
+ * share, so that a retry duplicates nothing (ADR 0048). It does that only while a node is short of space, or a full queue
+ * has recently rejected a publish. Bounded by the publishes in flight. Confined to the shard's event loop.
+ */
+public final class QueueGuard implements PublishFeatures.Capacity {
+    /** How long after a rejection by a full queue all publishes are measured. It outlasts a publisher's backoff. */
+    private static final int WATCH_MILLIS = 60_000;
+
+    private static final int EXPLAINED_CLIENTS_MAX = 256;
+    private static final int EXPLAINED_MILLIS = 300_000;
+
+    private final EventLoop loop;
+    private final ShardStatus status;
+    private final Lanes lanes;
+    private final RouteCache routes;
+    private final Shortages shortages;
+    private final RepeatingTimer timer;
+
+    /** The publishes for a busy topic or group share one query until the timer runs. */
+    private final Map<Query, Measurement> recent = new HashMap<>();
+
+    /** The latest rejection of each client, oldest first. */
+    private final Map<String, Rejection> rejections = new LinkedHashMap<>();
+
+    private boolean watching;
+    private long watchedUntilMillis;
+
+    /** @param spread whether the result is that of a group whose messages are in many partitions */
+    private record Query(int partition, SpaceCommand command, boolean spread) {}
+
+    private record Rejection(String topic, Blocker blocker, long atMillis) {}
+
+    private static final class Measurement {
+        final List<Runnable> waiting = new ArrayList<>(1);
+
+        @Nullable
+        List<QueueSize> sizes;
+    }
+
+    public QueueGuard(EventLoop loop, ShardStatus status, Lanes lanes, RouteCache routes, Shortages shortages) {
+        this.loop = loop;
+        this.status = status;
+        this.lanes = lanes;
+        this.routes = routes;
+        this.shortages = shortages;
+        this.timer = new RepeatingTimer(loop, status, () -> !recent.isEmpty(), recent::clear);
+    }
+
+    @Override
+    public void attach(Publication publication) {
+        if (watching || !shortages.all().isEmpty()) {
+            watching = watching && loop.monotonicMillis() < watchedUntilMillis;
+            Message message = publication.message;
+            boolean deletes = message.retain() && message.payload().length == 0;
+            if (publication.isAccepted() && !deletes) {
+                Check check = new Check(publication);
+                if (check.start(publication.owner::resume)) {
+                    publication.attach(check);
+                }
+            }
+        }
+    }
+
+    @Override
+    public void rejectedByQueue(Publication publication) {
+        if (!status.hasFormat(FormatVersion.FAIR_QUEUES)) {
+            return;
+        }
+        boolean first = !watching;
+        watching = true;
+        watchedUntilMillis = loop.monotonicMillis() + WATCH_MILLIS;
+        if (first) { // later rejections are measured before the fan-out
+            recent.clear();
+            Check check = new Check(publication);
+            check.start(check::remember);
+        }
+    }
+
+    /** Describes the latest rejection of a client's publishes within the last minutes, or returns the empty string. */
+    public String explain(String clientId) {
+        Rejection last = rejections.get(clientId);
+        if (last == null || loop.monotonicMillis() - last.atMillis > EXPLAINED_MILLIS) {
+            return "";
+        }
+        String topic = Namespace.isScoped(clientId) ? Namespace.local(last.topic) : last.topic;
+        return "'" + topic + "', because " + last.blocker.describeTo(clientId);
+    }
+
+    private List<Query> queriesFor(Publication publication) {
+        Message message = publication.message;
+        boolean above0 = message.qos() != QoS.AT_MOST_ONCE;
+        RouteCache.Destinations to = routes.destinations(message.topic(), above0);
+        List<Query> queries = new ArrayList<>(1);
+        for (int partition : to.appends().sessionPartitions()) {
+            if (watching
+                    || shortages.all().stream()
+                            .anyMatch(each -> each.partitions().get(partition))) {
+                queries.add(new Query(
+                        partition,
+                        new SpaceCommand.MeasureReceivers(message.topic(), message.qos(), publication.publisher),
+                        false));
+            }
+        }
+        for (int i = 0; above0 && i < to.shared().size(); i++) {
+            String filter = to.shared().get(i).filter();
+            queries.add(new Query(
+                    lanes.partitionOfShared(filter),
+                    new SpaceCommand.MeasureGroup(filter),
+                    to.appends().isSpread(i)));
+        }
+        return queries;
+    }
+
+    private Measurement measure(Query query) {
+        Measurement measurement = new Measurement();
+        lanes.lane(query.partition).poll(query.command, true, result -> {
+            measurement.sizes = ((Result.QueueSizes) result).queues();
+            List<Runnable> waiting = List.copyOf(measurement.waiting);
+            measurement.waiting.clear();
+            waiting.forEach(Runnable::run);
+        });
+        return measurement;
+    }
+
+    /** The hook of a publish whose queues are being measured. */
+    private final class Check implements StageHook {
+        private final Publication publication;
+        private final long entryBytes;
+        private final Map<Query, Measurement> measurements = new LinkedHashMap<>();
+        private int pending;
+        private @Nullable Blocker blocker;
+        private boolean applied;
+
+        Check(Publication publication) {
+            this.publication = publication;
+            this.entryBytes = QueueEntry.queueBytes(publication.message, 0);
+        }
+
+        /** Returns false if the publish may pass without waiting. The callback runs later, and only if it had to wait. */
+        boolean start(Runnable measured) {
+            for (Query query : queriesFor(publication)) {
+                Measurement measurement = recent.computeIfAbsent(query, QueueGuard.this::measure);
+                measurements.put(query, measurement);
+                if (measurement.sizes == null) {
+                    pending++;
+                    measurement.waiting.add(() -> {
+                        if (--pending == 0) {
+                            decide();
+                            measured.run();
+                        }
+                    });
+                }
+            }
+            timer.schedule();
+            if (pending == 0) {
+                decide();
+            }
+            return pending > 0 || blocker != null;
+        }
+
+        private void decide() {
+            blocker = findBlocker();
+            if (blocker != null) {
+                measurements.forEach(recent::remove); // the retry must see a queue that has drained since
+            }
+            measurements.clear();
+        }
+
+        private @Nullable Blocker findBlocker() {
+            for (Shortage shortage : shortages.all()) {
+                for (QueueSize size : sizesUnder(shortage)) {
+                    if (shortage.blocks(size, entryBytes)) {
+                        return new Blocker(size.queue(), shortage.limit());
+                    }
+                }
+            }
+            if (!isRetriedWithoutId()) {
+                return null;
+            }
+            return measurements.values().stream()
+                    .flatMap(measurement -> Objects.requireNonNull(measurement.sizes).stream())
+                    .filter(size -> size.freeBytes() < entryBytes)
+                    .findFirst()
+                    .map(size -> new Blocker(size.queue(), ""))
+                    .orElse(null);
+        }
+
+        /** A full queue may reject other publishes by itself: it drops QoS 0, and the retries of the rest have ids. */
+        private boolean isRetriedWithoutId() {
+            return publication.message.qos() != QoS.AT_MOST_ONCE
+                    && !publication.isDelayed()
+                    && !publication.isDeferrable()
+                    && !isInternal();
+        }
+
+        private boolean isInternal() {
+            return publication.source == MessageSource.REPUBLISH || publication.source == MessageSource.KAFKA;
+        }
+
+        /** Returns what each measured queue has in the partitions of a shortage. */
+        private List<QueueSize> sizesUnder(Shortage shortage) {
+            Map<QueueName, QueueSize> sums = new LinkedHashMap<>();
+            measurements.forEach((query, measurement) -> {
+                for (QueueSize size : Objects.requireNonNull(measurement.sizes)) {
+                    if (query.spread) {
+                        long bytes = size.bytes() * shortage.partitions().cardinality() / lanes.count();
+                        sums.put(size.queue(), size.withBytes(bytes));
+                    } else if (shortage.partitions().get(query.partition)) {
+                        sums.merge(size.queue(), size, QueueSize::plus);
+                    }
+                }
+            });
+            return List.copyOf(sums.values());
+        }
+
+        @Override
+        public @Nullable PublishWait beforeRetaining() {
+            return allowsRetaining() ? null : PublishWait.QUEUE_SIZES;
+        }
+
+        @Override
+        public boolean allowsRetaining() {
+            if (pending == 0 && !applied) {
+                applied = true;
+                apply();
+            }
+            return applied;
+        }
+
+        private void apply() {
+            // [exactly once] Some receivers may have an earlier transmission, so the publisher must not see a failure.
+            Blocker cause = publication.isAccepted() && !publication.isResentAtQos2() ? blocker : null;
+            blocker = cause;
+            if (cause == null) {
+                return;
+            }
+            if (publication.isDeferrable()) {
+                publication.defer();
+                blocker = null;
+            } else if (isInternal() && Namespace.isScoped(publication.message.topic())) {
+                publication.reject(QuotaReason.TENANT); // a source then continues with the other tenants
+            } else {
+                publication.reject(cause.reason());
+                remember();
+            }
+        }
+
+        void remember() {
+            if (blocker != null) {
+                rejections.remove(publication.publisher);
+                rejections.put(
+                        publication.publisher,
+                        new Rejection(publication.message.topic(), blocker, loop.monotonicMillis()));
+                if (rejections.size() > EXPLAINED_CLIENTS_MAX) {
+                    rejections.remove(rejections.keySet().iterator().next());
+                }
+            }
+        }
+
+        @Override
+        public @Nullable String explainRejection() {
+            return blocker == null ? null : blocker.describeTo(publication.publisher);
+        }
+    }
+}

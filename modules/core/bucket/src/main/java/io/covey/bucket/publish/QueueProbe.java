@@ -1,0 +1,103 @@
+package io.covey.bucket.publish;
+
+import io.covey.bucket.broadcast.Audience;
+import io.covey.bucket.broadcast.BroadcastLog;
+import io.covey.bucket.command.Result;
+import io.covey.bucket.command.SpaceCommand;
+import io.covey.bucket.group.GroupBacklog;
+import io.covey.bucket.group.GroupHome;
+import io.covey.bucket.group.GroupTable;
+import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.model.QueueName;
+import io.covey.bucket.queue.DeliveryQueue;
+import io.covey.bucket.session.DurableState;
+import io.covey.bucket.session.SessionState;
+import io.covey.bucket.session.Subscriber;
+import io.covey.bucket.session.SubscriptionIndex;
+import io.covey.bucket.share.Activity;
+import io.covey.bucket.share.QueueSize;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Measures the queues that a publish would enter, so that its shard can reject it before the fan-out. */
+public final class QueueProbe {
+    private static final BinaryOperator<QueueSize> LARGER =
+            BinaryOperator.maxBy(Comparator.comparingLong(QueueSize::bytes));
+
+    private final MemoryAccount memoryAccount;
+    private final SubscriptionIndex index;
+    private final GroupTable groups;
+
+    public QueueProbe(MemoryAccount memoryAccount, SubscriptionIndex index, GroupTable groups) {
+        this.memoryAccount = memoryAccount;
+        this.index = index;
+        this.groups = groups;
+    }
+
+    /** Returns only those of the matching queues that would block the publish first. */
+    public Result measure(SpaceCommand.MeasureReceivers query, long nowMillis) {
+        List<QueueSize> sessions = Stream.concat(
+                        index.match(query.topic(), query.qos(), query.publisher()).stream(),
+                        index.separate().stream().map(Subscriber::session))
+                .map(session -> sizeOf(session, nowMillis))
+                .toList();
+        List<QueueSize> found = largestBy(size -> Map.entry(size.tenant(), size.activity()), sessions.stream());
+        sessions.stream()
+                .min(Comparator.comparingLong(QueueSize::freeBytes))
+                .filter(fullest -> !found.contains(fullest))
+                .ifPresent(found::add);
+        found.addAll(largestBy(
+                QueueSize::queue,
+                index.audiences().stream()
+                        .filter(audience -> audience.key().subscriptions().stream()
+                                .anyMatch(subscription -> subscription.queues(query.qos())))
+                        .sorted(Comparator.comparingLong(Audience::id))
+                        .map(QueueProbe::sizeOf)));
+        return new Result.QueueSizes(found);
+    }
+
+    private static <K> List<QueueSize> largestBy(Function<QueueSize, K> key, Stream<QueueSize> sizes) {
+        Map<K, QueueSize> largest = new LinkedHashMap<>();
+        sizes.forEach(size -> largest.merge(key.apply(size), size, LARGER));
+        return new ArrayList<>(largest.values());
+    }
+
+    private QueueSize sizeOf(DurableState durable, long nowMillis) {
+        SessionState session = durable.session();
+        DeliveryQueue queue = durable.queue();
+        return new QueueSize(
+                new QueueName(durable.clientId(), false),
+                session.owner() == null
+                        ? Activity.ofOffline(session.disconnectedAtMillis(), nowMillis)
+                        : Activity.CONNECTED,
+                queue.ownWaitingBytes(),
+                queue.freeBytes(memoryAccount.limits()));
+    }
+
+    private static QueueSize sizeOf(Audience audience) {
+        return new QueueSize(
+                audience.name(),
+                Activity.IDLE,
+                audience.logs().stream().mapToLong(BroadcastLog::bytes).sum());
+    }
+
+    public Result measure(SpaceCommand.MeasureGroup query) {
+        QueueName name = new QueueName(query.filter(), true);
+        GroupBacklog home = groups.backlog(name);
+        List<GroupHome> served = groups.findServed(List.of(query.filter()));
+        if (home == null || served.isEmpty()) {
+            return new Result.QueueSizes(List.of());
+        }
+        return new Result.QueueSizes(List.of(new QueueSize(
+                name,
+                home.owner().isOffline() ? Activity.RECENT : Activity.CONNECTED,
+                served.get(0).size().bytes(),
+                home.freeBytes(memoryAccount.limits()))));
+    }
+}

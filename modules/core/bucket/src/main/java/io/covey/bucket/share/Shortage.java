@@ -1,0 +1,62 @@
+package io.covey.bucket.share;
+
+import io.covey.protocol.ByteReader;
+import io.covey.protocol.ByteWriter;
+import io.covey.protocol.ListCodec;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * A nearly full limit of one node, and the size from which a queue under that limit blocks its topics (ADR 0048). Its
+ * size does not depend on the number of queues.
+ *
+ * @param limit the name of the limit, for messages
+ * @param partitions those whose queues count towards the limit. Must not be modified
+ * @param shares one for each {@link Activity}
+ */
+public record Shortage(String limit, BitSet partitions, List<Share> shares) {
+    /**
+     * The fair share of the queues of one {@link Activity}.
+     *
+     * @param ofLargeTenants the smaller shares within the tenants that are above their own fair share
+     */
+    public record Share(long bytes, Map<String, Long> ofLargeTenants) {
+        private static void write(ByteWriter out, Share share) {
+            ListCodec.write(
+                    List.copyOf(new TreeMap<>(share.ofLargeTenants).entrySet()),
+                    (to, tenant) -> to.string(tenant.getKey()).varLong(tenant.getValue()),
+                    out.varLong(share.bytes));
+        }
+
+        private static Share read(ByteReader in) {
+            long bytes = in.varLong();
+            Map<String, Long> tenants = new TreeMap<>();
+            ListCodec.read(in, from -> Map.entry(from.string(), from.varLong()))
+                    .forEach(tenant -> tenants.put(tenant.getKey(), tenant.getValue()));
+            return new Share(bytes, tenants);
+        }
+    }
+
+    /**
+     * Returns whether a queue must not get an entry of this size. A connected consumer without a backlog may always get
+     * one.
+     *
+     * @param queue what the queue has in {@link #partitions}
+     */
+    public boolean blocks(QueueSize queue, long entryBytes) {
+        Share share = shares.get(queue.activity().ordinal());
+        long added = queue.activity() == Activity.CONNECTED ? 0 : entryBytes;
+        return queue.bytes() + added > share.ofLargeTenants.getOrDefault(queue.tenant(), share.bytes);
+    }
+
+    public static void write(ByteWriter out, Shortage shortage) {
+        out.string(shortage.limit).blob(shortage.partitions.toByteArray());
+        ListCodec.write(shortage.shares, Share::write, out);
+    }
+
+    public static Shortage read(ByteReader in) {
+        return new Shortage(in.string(), BitSet.valueOf(in.blob()), ListCodec.read(in, Share::read));
+    }
+}

@@ -1,0 +1,5 @@
+/** Decides which queues are above their fair share of a nearly full disk or memory, and so block their topics. */
+@NullMarked
+package io.covey.bucket.share;
+
+import org.jspecify.annotations.NullMarked;

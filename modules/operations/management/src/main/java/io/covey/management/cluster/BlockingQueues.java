@@ -1,0 +1,56 @@
+package io.covey.management.cluster;
+
+import io.covey.api.ClusterApi.BlockingQueue;
+import io.covey.broker.declared.DeclaredGroup;
+import io.covey.bucket.model.QueueName;
+import io.covey.bucket.model.SessionKind;
+import io.covey.bucket.share.BlockForecast;
+import io.covey.protocol.topic.Namespace;
+import io.covey.protocol.topic.TopicFilters;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Describes the queues that block their topics, or soon will, with the command that deletes each. */
+final class BlockingQueues {
+    private static final Pattern PLAIN_WORD = Pattern.compile("[\\w@%+=:,./-]+");
+
+    private BlockingQueues() {}
+
+    static BlockingQueue describe(BlockForecast forecast, List<DeclaredGroup> declared) {
+        QueueName queue = forecast.queue();
+        List<String> filters =
+                forecast.filters().stream().map(TopicFilters::plainFilter).toList();
+        return new BlockingQueue(
+                queue.name(),
+                queue.group() ? "group" : queue.isBroadcastLog() ? "broadcast" : "session",
+                forecast.bytes(),
+                filters,
+                forecast.limit(),
+                forecast.seconds() < 0 ? null : forecast.seconds(),
+                deleteCommand(queue, declared));
+    }
+
+    private static String deleteCommand(QueueName queue, List<DeclaredGroup> declared) {
+        if (queue.group()) {
+            return declared.stream()
+                    .filter(group -> group.measured().filter().equals(queue.name()))
+                    .findFirst()
+                    .map(group -> command("covey groups delete --force", group.name()))
+                    .orElse("");
+        }
+        if (queue.isBroadcastLog()) { // its receivers are too many to name, so the operator must check the selection
+            return command(
+                    "covey sessions --offline 7d --delete --dry-run",
+                    Namespace.containing(queue.name()).id("*"));
+        }
+        return command(
+                SessionKind.of(queue.name()).belongsToBridge() ? "covey queue --purge" : "covey kick --delete",
+                queue.name());
+    }
+
+    /** Appends a name so that neither a POSIX shell nor the command interprets it. */
+    private static String command(String start, String name) {
+        String word = PLAIN_WORD.matcher(name).matches() ? name : "'" + name.replace("'", "'\\''") + "'";
+        return start + (name.startsWith("-") ? " -- " : " ") + word;
+    }
+}
