@@ -904,6 +904,21 @@ tests:
           - labels: 'ALERTS{alertname="CoveyPublishesRefused", alertstate="firing", reason="storage_full", job="covey", severity="page"}'
             value: 1
 
+  - name: CoveyMessagesWithheld
+    interval: 1m
+    input_series:
+      - series: 'mqtt_withheld_messages{job="covey",instance="a:8080"}'
+        values: '0x5 2x20'
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="CoveyMessagesWithheld", alertstate="firing"}'
+        eval_time: 15m
+        exp_samples: []
+      - expr: 'ALERTS{alertname="CoveyMessagesWithheld", alertstate="firing"}'
+        eval_time: 22m
+        exp_samples:
+          - labels: 'ALERTS{alertname="CoveyMessagesWithheld", alertstate="firing", job="covey", severity="warning"}'
+            value: 1
+
   - name: CoveyStuckSessions
     interval: 1m
     input_series:

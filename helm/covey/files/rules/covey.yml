@@ -333,6 +333,15 @@ groups:
           summary: "Queues have grown by {{ $value | humanize }} messages per second for 30 minutes"
           description: "Subscribers are offline or too slow. mqtt_sessions - mqtt_sessions_connected is the number of offline sessions. covey explain diagnoses a single client."
 
+      - alert: CoveyMessagesWithheld
+        expr: sum by (namespace, job) (mqtt_withheld_messages{job="covey"}) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value | humanize }} queued messages are withheld, because the ACL denies them"
+          description: "They accumulate until the disk is full. The log names the clients and topics. Correct the ACL, or set access.denied-delivery=drop if it filters subscriptions on purpose."
+
       - alert: CoveyMessagesDropped
         expr: sum by (namespace, job, reason) (rate(mqtt_messages_dropped_total{job="covey", reason!~"expired|slow_reader|deleted"}[5m])) > 0
         for: 5m

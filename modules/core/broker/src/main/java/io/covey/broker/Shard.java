@@ -507,7 +507,7 @@ final class Shard implements ShardLifecycle {
 
         @Override
         public ClientEffects effects(ShardConnection client, WireOutput output, ClientReceiver receiver) {
-            return new ClientEffects(client, clock, eventReports, output, receiver);
+            return new ClientEffects(client, clock, status, eventReports, output, receiver);
         }
 
         @Override

@@ -258,6 +258,7 @@ public final class BucketState {
             case UNSUBSCRIBE -> connections.unsubscribe((Command.Unsubscribe) command, nowMillis);
             case ENQUEUE_RETAINED -> queues.enqueue((Command.EnqueueRetained) command, nowMillis);
             case FETCH -> queues.fetch((Command.Fetch) command, nowMillis);
+            case WITHHOLD -> sessions.withheld().withhold((Command.Withhold) command, nowMillis);
             case RECEIVE_QOS2 -> connections.receive((Command.ReceiveQos2) command);
             case RELEASE_QOS2 -> connections.release((Command.ReleaseQos2) command);
             case ADVANCE_WATERMARK -> advanceWatermark((Command.AdvanceWatermark) command, nowMillis);
@@ -438,13 +439,14 @@ public final class BucketState {
     BucketStatistics statistics() {
         return new BucketStatistics(
                 new BucketStatistics.SessionCounts(
-                        sessions.size()
+                        sessions.counted()
                                 - sessions.selfTests()
                                 - sessions.reserved().size(),
                         sessions.connections().clients() - sessions.selfTests(),
                         memoryAccount.expiredSessions()),
                 new BucketStatistics.SubscriptionCounts(index.size(), index.sharedSize()),
-                new BucketStatistics.QueueTotals(memoryAccount.queuedMessages(), memoryAccount.queuedBytes()),
+                new BucketStatistics.QueueTotals(
+                        memoryAccount.queuedMessages(), memoryAccount.queuedBytes(), memoryAccount.withheldMessages()),
                 new BucketStatistics.RetainedTotals(
                         retained.published(),
                         retained.bytes() - retained.admin().bytes()),

@@ -60,10 +60,19 @@ public record BucketStatistics(
         }
     }
 
-    /** Messages in all queues. A message that several queues share counts in each of them. */
-    public record QueueTotals(long messages, long bytes) {
+    /**
+     * Messages in all queues. A message that several queues share counts in each of them.
+     *
+     * @param withheld the messages among them that wait until the ACL allows them
+     */
+    public record QueueTotals(long messages, long bytes, long withheld) {
+        /** Creates the totals of queues without withheld messages. */
+        public QueueTotals(long messages, long bytes) {
+            this(messages, bytes, 0);
+        }
+
         QueueTotals plus(QueueTotals other) {
-            return new QueueTotals(messages + other.messages, bytes + other.bytes);
+            return new QueueTotals(messages + other.messages, bytes + other.bytes, withheld + other.withheld);
         }
     }
 

@@ -37,6 +37,7 @@ final class SyncRules {
         return switch (command.type()) {
             case ACKNOWLEDGE -> isClient(((Command.Acknowledge) command).clientId());
             case FETCH -> isClient(((Command.Fetch) command).clientId());
+            case WITHHOLD -> isClient(((Command.Withhold) command).clientId());
             case RECONCILE, RECORD_EVENTS -> true; // reading the events syncs them
             case SETTLE_LOANS ->
                 ((GroupCommand.Settle) command).reports().stream().allMatch(LoanReport::onlyCompletes);
@@ -99,6 +100,7 @@ final class SyncRules {
             case REDIRECTED -> sendsQos2(((Result.Redirected) result).others());
             case TRANSFER_RESULT -> hasQos2Recipient(((Result.TransferResult) result).recipients());
             case DISPATCHED -> hasQos2Entry(((Result.Dispatched) result).entries());
+            case WITHHELD -> ((Result.Withheld) result).coversQos2(); // or a sent message would count as unsent
             case SESSION_OPENED -> hasQos2Entry(((Result.SessionOpened) result).entries());
             default -> false;
         };

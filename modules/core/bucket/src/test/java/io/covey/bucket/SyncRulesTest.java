@@ -90,6 +90,18 @@ class SyncRulesTest {
     }
 
     @Test
+    void withholdingIsSyncedOnlyBeforeAQos2MessageIsSent() { // [exactly once]
+        long epoch = subscribe("c");
+        need(append(QoS.AT_LEAST_ONCE), append(QoS.EXACTLY_ONCE), append(QoS.AT_LEAST_ONCE));
+        assertThat(need(new Command.Withhold("c", epoch, 4, new long[] {1, 2}, 0, 0, false, 1)))
+                .isEqualTo(SyncNeed.NONE);
+
+        need(append(QoS.EXACTLY_ONCE));
+        assertThat(need(new Command.Withhold("c", epoch, 5, NONE, 0, 0, false, 1)))
+                .isEqualTo(SyncNeed.QOS_2_STATE);
+    }
+
+    @Test
     void theRowsOfASinkAreSyncedBeforeItsWorkerGetsThem() {
         assertThat(need(new Command.Fetch("$sink/s/0", 1, 1))).isEqualTo(SyncNeed.DATA);
     }

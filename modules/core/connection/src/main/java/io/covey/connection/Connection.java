@@ -597,6 +597,7 @@ public final class Connection {
     public void tick(long nowMillis) {
         if (phase == ConnectionPhase.CONNECTED) {
             live().sequencer.tick(nowMillis);
+            live().deliveries.tick(nowMillis);
             if (gate.isHeldByBroker()) {
                 keepAlive.reset(nowMillis); // reading is paused, so silence does not mean that the client is dead
             }
@@ -735,8 +736,11 @@ public final class Connection {
         if (phase == ConnectionPhase.CLOSED) {
             return KeepAlive.NONE;
         }
-        long own = live == null ? KeepAlive.NONE : Math.min(live.sequencer.deadlineMillis(), live.validUntilMillis());
-        return Math.min(keepAlive.deadlineMillis(), own);
+        if (live == null) {
+            return keepAlive.deadlineMillis();
+        }
+        long own = Math.min(live.sequencer.deadlineMillis(), live.validUntilMillis());
+        return Math.min(keepAlive.deadlineMillis(), Math.min(own, live.deliveries.deadlineMillis()));
     }
 
     /** Returns a snapshot of the connection for the management API, or null before the session is open. */

@@ -88,6 +88,11 @@ public final class AccessKeys {
             .knownAs("authorization.deny_action", "", "")
             .choice("reject", List.of("reject", "drop", "disconnect"));
 
+    public static final Key<String> DENIED_DELIVERY = KEYS.define("access.denied-delivery")
+            .describe("action on a QoS 1 or 2 message of a persistent session whose topic the ACL denies to the"
+                    + " subscriber; withhold: keep it until the ACL allows it; drop: discard it")
+            .choice("withhold", List.of("withhold", "drop"));
+
     /** The keys of the HTTP client for {@link #HTTP_URL}. */
     public static final HttpKeys HTTP =
             new HttpKeys(HTTP_URL, HTTP_TIMEOUT, HTTP_CA_FILE, HTTP_PROXY, HTTP_AUTHORIZATION);

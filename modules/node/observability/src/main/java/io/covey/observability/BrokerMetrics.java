@@ -163,6 +163,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         meters.register(
                 Metric.SUBSCRIPTIONS_SHARED, () -> owned.get().subscriptions().shared());
         meters.register(Metric.QUEUE_MESSAGES, () -> owned.get().queues().messages());
+        meters.register(Metric.WITHHELD_MESSAGES, () -> owned.get().queues().withheld());
         meters.register(Metric.QUEUE_BYTES, () -> owned.get().queues().bytes());
         meters.register(Metric.QUEUE_OLDEST_AGE_SECONDS, oldestQueuedSeconds);
         meters.register(Metric.RETAINED_MESSAGES, () -> owned.get().retained().messages());
@@ -516,7 +517,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     /**
      * Logs an ACL denial, at most once a minute per client and action.
      *
-     * @param action publish or subscribe
+     * @param action publish, subscribe or receive
      * @param topic the topic or Topic Filter
      * @param rule the rule that denied the action, or the empty string if no rule matched
      */

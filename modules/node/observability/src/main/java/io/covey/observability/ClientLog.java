@@ -80,10 +80,13 @@ final class ClientLog {
         String user = client.userName() == null
                 ? ""
                 : " user=" + quoted(Redaction.userName(client.userName(), userNameHidden));
+        String denial = action.equals("receive")
+                ? "the ACL denied a delivery, which is withheld"
+                : "the ACL denied a " + action;
         log.log(
                 who,
-                "the ACL denied a " + action,
-                "the ACL denied a " + action + "; clientId=" + quoted(client.clientId()) + user + " address="
+                denial,
+                denial + "; clientId=" + quoted(client.clientId()) + user + " address="
                         + client.address() + " topic=" + quoted(topic) + " rule="
                         + (rule.isEmpty() ? "none" : printable(rule)),
                 now);

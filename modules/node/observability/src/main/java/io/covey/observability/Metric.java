@@ -603,6 +603,11 @@ public enum Metric {
             "mqtt_queue_messages",
             "messages queued for sessions and sinks in owned partitions, including those in flight",
             "Growing steadily: subscribers are offline or too slow. Use `covey explain` on one of them."),
+    WITHHELD_MESSAGES(
+            Kind.GAUGE,
+            "mqtt_withheld_messages",
+            "messages in mqtt_queue_messages that wait until the ACL allows their topics",
+            "Above 0: correct the ACL, or set `access.denied-delivery: drop` if it filters subscriptions on purpose."),
     QUEUE_BYTES(
             Kind.GAUGE,
             "mqtt_queue_bytes",

@@ -150,7 +150,7 @@ class BrokerMetricsTest {
         BucketStatistics figures = new BucketStatistics(
                 new BucketStatistics.SessionCounts(1, 2, 16),
                 new BucketStatistics.SubscriptionCounts(3, 15),
-                new BucketStatistics.QueueTotals(4, 5),
+                new BucketStatistics.QueueTotals(4, 5, 3),
                 new BucketStatistics.RetainedTotals(6, 7),
                 new BucketStatistics.DropCounts(10, 11, 12, 13, 14),
                 8,
@@ -166,6 +166,7 @@ class BrokerMetricsTest {
                 .contains("mqtt_subscriptions 6.0")
                 .contains("mqtt_subscriptions_shared 30.0")
                 .contains("mqtt_queue_messages 8.0")
+                .contains("mqtt_withheld_messages 6.0")
                 .contains("mqtt_queue_bytes 10.0")
                 .contains("mqtt_queue_oldest_age_seconds 2.5")
                 .contains("mqtt_retained_messages 12.0")

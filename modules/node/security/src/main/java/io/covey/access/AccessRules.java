@@ -77,8 +77,10 @@ public final class AccessRules implements AccessControl {
         this.history = history;
         recordRules(configuration);
         this.source = source;
-        this.denialPolicy = new DenialPolicy(DenialPolicy.Publish.valueOf(
-                configuration.get(AccessKeys.REFUSED_PUBLISH).toUpperCase(Locale.ROOT)));
+        this.denialPolicy = new DenialPolicy(
+                DenialPolicy.Publish.valueOf(
+                        configuration.get(AccessKeys.REFUSED_PUBLISH).toUpperCase(Locale.ROOT)),
+                configuration.get(AccessKeys.DENIED_DELIVERY).equals("withhold"));
 
         this.denials = denials;
         prepareSources(configuration).apply();

@@ -45,6 +45,15 @@ final class ClientRules {
         return Decision.by(first(topic, operation));
     }
 
+    /** Returns a hash, other than 0, of all that decides {@link Operation#RECEIVE}. */
+    long fingerprint() {
+        long sum = 0; // the order of the trees is arbitrary
+        for (int i = 0; i < trees.size(); i++) {
+            sum += trees.get(i).fingerprint(values);
+        }
+        return sum | Long.MIN_VALUE;
+    }
+
     private @Nullable Entry first(String topic, int operation) {
         Entry best = null;
         for (int i = 0; i < trees.size(); i++) {

@@ -14,7 +14,7 @@ public interface DenialListener {
     /**
      * Reports that an operation was denied.
      *
-     * @param action "publish" or "subscribe"
+     * @param action "publish", "subscribe", or "receive" for a message that is withheld
      * @param topic the topic or filter
      * @param rule the deciding rule and its location, or the empty string if no rule matched
      */

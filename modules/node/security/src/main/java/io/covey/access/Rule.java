@@ -8,7 +8,7 @@ import java.util.List;
  * @param text the rule as it was written
  * @param operations a bit set of {@link Operation}
  * @param partial whether the rule also allows a SUBSCRIBE whose filter is wider than the allowed topics. Messages on
- *     the other topics are then dropped at delivery
+ *     the other topics are then denied at delivery
  */
 record Rule(
         RuleLocation location,

@@ -7,6 +7,7 @@ import io.covey.protocol.QoS;
 import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.TopicFilters;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class RulePermissions implements Permissions {
     /** Longer topic names are not cached, so that an idle connection holds little memory. */
     private static final int KEPT_TOPIC_CHARACTERS_MAX = 512;
+
+    /** The fingerprint of an unrestricted client that may not receive client events. */
+    private static final long EVENTS_HIDDEN = 2;
 
     private final Supplier<Rules> source;
     private final ClientIdentity client;
@@ -85,7 +89,7 @@ final class RulePermissions implements Permissions {
 
     /**
      * Returns whether no rule applies to the client any more, so that it is about to be disconnected. It keeps its
-     * permissions until then, because denying it everything would drop its queued messages.
+     * permissions until then, because denying it everything could drop its queued messages.
      */
     private boolean awaitsDisconnect(Rules now) {
         return isWithoutRules(now) && fallback.apply(client) == Fallback.DISCONNECTED;
@@ -99,6 +103,7 @@ final class RulePermissions implements Permissions {
         Rules now = source.get();
         if (now != rules && !awaitsDisconnect(now)) {
             rules = now;
+
             own = select(now);
             publishedAs = -Math.abs(publishedAs); // matches no operation, and a preview can still read it
             received = "";
@@ -156,6 +161,22 @@ final class RulePermissions implements Permissions {
             received = kept(topic);
         }
         return allowed;
+    }
+
+    @Override
+    public long fingerprint() {
+        ClientRules current = own();
+        if (current != null) {
+            return current.fingerprint();
+        }
+        return rules.unconfigured == null || rules.unconfigured.seesEvents()
+                ? Permissions.ALL.fingerprint()
+                : EVENTS_HIDDEN;
+    }
+
+    @Override
+    public void reportWithheld(String topic) {
+        denials.refused(client, "receive", topic, Objects.requireNonNullElse(whyNotReceive(topic), ""));
     }
 
     @Override

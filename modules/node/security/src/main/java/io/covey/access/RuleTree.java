@@ -6,6 +6,8 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,12 @@ final class RuleTree {
 
     /** Deny rules with placeholders, in their order. */
     private @Nullable List<Denial> denials;
+
+    /** A hash of the rules for {@link Operation#RECEIVE}, which is 0 without any. */
+    private long receiveHash;
+
+    /** The names of the placeholders in these rules. */
+    private List<String> placeholders = List.of();
 
     private record Denial(Entry entry, TopicPattern topics) {}
 
@@ -104,6 +112,9 @@ final class RuleTree {
     /** Adds a rule. Rules must be added in ACL order. */
     void add(Entry entry, TopicPattern topics) {
         firstOrder = Math.min(firstOrder, entry.order);
+        if ((entry.operations & Operation.RECEIVE) != 0) {
+            hashReceiveRule(entry, topics);
+        }
         if (topics.exact()) {
             Map<String, Entry[]> filters = exact == null ? new HashMap<>() : exact;
             exact = filters;
@@ -122,6 +133,50 @@ final class RuleTree {
             dollar = dollar == null ? new Node() : dollar;
             link(dollar, entry, topics);
         }
+    }
+
+    private void hashReceiveRule(Entry entry, TopicPattern topics) {
+        int flags = (entry.rule.allow() ? 1 : 0)
+                | (topics.placeholders() ? 2 : 0)
+                | (topics.exact() ? 4 : 0)
+                | (topics.dollar() ? 8 : 0);
+        receiveHash = hash(mix(mix(receiveHash, entry.order), flags), topics.filter());
+        if (!topics.placeholders()
+                || !(topics.filter().contains("%") || topics.filter().contains("${"))) {
+            return;
+        }
+        for (String level : topics.filter().split("/", -1)) {
+            LevelTemplate template = LevelTemplate.of(level);
+            for (int i = 1; template != null && i < template.parts().size(); i += 2) {
+                placeholders = Stream.concat(
+                                placeholders.stream(),
+                                Stream.of(template.parts().get(i)))
+                        .distinct()
+                        .toList();
+            }
+        }
+    }
+
+    /** Returns a hash of the rules for {@link Operation#RECEIVE}, with a client's values. It is equal in all processes. */
+    long fingerprint(PlaceholderValues values) {
+        long hash = receiveHash;
+        for (String name : placeholders) {
+            hash = hash(hash, Objects.requireNonNullElse(values.get(name), ""));
+        }
+        return hash;
+    }
+
+    private static long hash(long previous, String text) {
+        long hash = mix(previous, text.length());
+        for (int i = 0; i < text.length(); i++) {
+            hash = mix(hash, text.charAt(i));
+        }
+        return hash;
+    }
+
+    private static long mix(long hash, int value) {
+        long mixed = (hash + value + 1) * 0x9E37_79B9_7F4A_7C15L;
+        return mixed ^ (mixed >>> 32);
     }
 
     /** Returns the deny rules that this tree would miss because of a client's unusable values, or null if none. */

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,13 +21,15 @@ class OwnRulesTest {
     private final List<String> refusals = new ArrayList<>();
 
     private Permissions permissions(String acl, String... rules) {
+        return permissions(Map.of("acl", "{\"acl\":" + acl + "}"), rules);
+    }
+
+    private Permissions permissions(Map<String, String> attributes, String... rules) {
         Configuration configuration =
                 ConfigurationLoader.load(null, Map.of(), List.of("access.rules=" + String.join("; ", rules)));
         @Nullable Permissions[] found = {null};
         AccessRules.open(configuration, (client, action, topic, rule) -> refusals.add(rule))
-                .permit(
-                        new ClientIdentity("c1", "ann", "10.0.0.1", Map.of("acl", "{\"acl\":" + acl + "}")),
-                        permissions -> found[0] = permissions);
+                .permit(new ClientIdentity("c1", "ann", "10.0.0.1", attributes), permissions -> found[0] = permissions);
         return Objects.requireNonNull(found[0]);
     }
 
@@ -54,6 +57,34 @@ class OwnRulesTest {
         assertThat(publishes(own, "t/3")).isFalse();
         assertThat(own.mayPublish("t/4", QoS.AT_LEAST_ONCE, false)).isFalse();
         assertThat(publishes(own, "u")).isFalse();
+    }
+
+    @Test
+    void theFingerprintChangesOnlyWithWhatTheClientMayReceive() {
+        long known = permissions("[]", "deny a/secret", "allow a/#").fingerprint();
+
+        assertThat(permissions("[]", "deny a/secret", "allow a/#", "allow publish b", "allow user bob subscribe #")
+                        .fingerprint())
+                .isEqualTo(known);
+        assertThat(List.of(
+                        known,
+                        permissions("[]", "allow a/#", "deny a/secret").fingerprint(),
+                        permissions("[]", "allow a/secret", "allow a/#").fingerprint(),
+                        permissions("[]", "deny a/other", "allow a/#").fingerprint(),
+                        permissions("{\"sub\": [\"a/secret\"]}", "deny a/secret", "allow a/#")
+                                .fingerprint(),
+                        Permissions.ALL.fingerprint()))
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void theFingerprintIncludesOnlyTheAttributesThatRulesUse() {
+        ToLongFunction<Map<String, String>> with =
+                attributes -> permissions(attributes, "allow sites/%{site}/#").fingerprint();
+
+        assertThat(with.applyAsLong(Map.of("site", "a")))
+                .isEqualTo(with.applyAsLong(Map.of("site", "a", "nonce", "1")))
+                .isNotEqualTo(with.applyAsLong(Map.of("site", "b")));
     }
 
     @Test

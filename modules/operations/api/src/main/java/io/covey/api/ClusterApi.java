@@ -184,7 +184,7 @@ public final class ClusterApi {
                     new NodeFormat(null, null, null),
                     state,
                     List.of(reason),
-                    new NodeCounts(null, null, null, null, null, null, null, null, null),
+                    new NodeCounts(null, null, null, null, null, null, null, null, null, null),
                     null,
                     new NodeMemory(null, null, null, null, null, null),
                     null,
@@ -232,7 +232,8 @@ public final class ClusterApi {
             @Doc("the number of under-replicated partitions that the node owns") @OmitIfNull @Nullable
                     Long partitionsMoving,
             @Doc("the clients accepted without tenancy.attribute since the node started, if any") @OmitIfNull @Nullable
-                    Long clientsWithoutTenant) {}
+                    Long clientsWithoutTenant,
+            @Doc("those of queueMessages that the ACL denies, if any") @OmitIfNull @Nullable Long withheldMessages) {}
 
     /** The memory usage of a node. */
     public record NodeMemory(

@@ -171,7 +171,7 @@ public final class ConfigurationApi {
             @Doc(
                             "the clients that would lose topics of a subscription, or the topic of their last publish; offline ones count only if they have queued messages")
                     long denied,
-            @Doc("the most queued messages that would be dropped, because a limit is lower or their client is denied")
+            @Doc("the most queued messages that a lower limit would drop, or that would be denied to their client")
                     long droppedMessages,
             @Doc("the sessions that have those messages") long queues,
             @Doc("up to 20 of the affected clients") List<AffectedClient> examples,

@@ -224,7 +224,9 @@ public final class SessionsApi {
             long bytes,
             @Nullable Double oldestAgeSeconds,
             @Doc("the number of messages not sent yet") long waiting,
-            @Doc("the number of messages sent but not acknowledged") long inFlight) {}
+            @Doc("the number of messages sent but not acknowledged") long inFlight,
+            @Doc("the number of messages that wait until the ACL allows their topics, if any") @OmitIfNull @Nullable
+                    Long withheld) {}
 
     /** The value of {@link SessionView#connection}. */
     @Doc("the network connection; null if the client is offline")

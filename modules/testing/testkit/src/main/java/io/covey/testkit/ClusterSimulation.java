@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterSimulation {
     private static final long ACTIVE_MICROS = 45_000_000;
     private static final int DEGRADED_EVERY = 3;
+    private static final int ACL_CHANGES_EVERY = 2;
 
     /**
      * The result of a run.
@@ -167,6 +168,9 @@ public final class ClusterSimulation {
             runUntil(ACTIVE_MICROS);
             population.stopActivity();
             disturbances.end();
+            if (scenario.has(Scenario.Feature.SMALL_QUEUES)) {
+                history.acl().allowAll(); // withheld messages may fill a queue, and block its publishers
+            }
             if (feature != null) {
                 feature.stopActivity();
                 disturbances.finishUpgrade(); // the feature is unavailable until then
@@ -178,6 +182,10 @@ public final class ClusterSimulation {
                 population.probeGroups();
             }
             settle();
+            if (history.acl().allowAll()) {
+                trace.accept(events.nowMillis() + " ms: the ACL allows all topics");
+                settle();
+            }
             if (neighbours != null) {
                 trace.accept(events.nowMillis() + " ms: the bad neighbours are probed");
                 neighbours.probe();
@@ -223,6 +231,10 @@ public final class ClusterSimulation {
             population.readEvents();
         }
         population.addWorkers(workers);
+        // No even seed starts at format 14, which drops what the ACL denies.
+        if (tampering == Tampering.NONE && addOn == SimulationAddOn.NONE && seed % ACL_CHANGES_EVERY == 0) {
+            population.changeAcl(seed);
+        }
         if (workers.has(WorkerScenario.Disruption.RESTORES)) {
             disturbances.addRestores();
         } else if (feature instanceof SimulatedBroadcasts && SimulatedBroadcasts.hasRestores(seed)) {

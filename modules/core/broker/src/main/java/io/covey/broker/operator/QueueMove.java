@@ -7,6 +7,7 @@ import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.Result.SessionDescription;
+import io.covey.bucket.model.SessionKind;
 import io.covey.control.EventLoop;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +57,10 @@ public final class QueueMove {
     }
 
     void begin() {
+        if (SessionKind.isWithheld(request.to())) {
+            report("messages cannot be moved to withheld ones; name a client as the target");
+            return;
+        }
         describeTarget(target -> {
             if (target == null) {
                 report("no session exists for client id '" + request.to() + "'");
@@ -74,7 +79,14 @@ public final class QueueMove {
         send(
                 request.from(),
                 new MaintenanceCommand.StartMove(request.from(), request.to(), max, request.withInFlight()),
-                result -> started((Result.MoveStarted) result));
+                result -> {
+                    if (result instanceof Result.MoveStarted step) {
+                        started(step);
+                    } else {
+                        report(
+                                "the withheld messages are being checked against a changed ACL; retry when their client has connected and finished that");
+                    }
+                });
     }
 
     private void started(Result.MoveStarted step) {

@@ -6,6 +6,7 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionSelection;
+import io.covey.bucket.model.SessionKind;
 import io.covey.protocol.Utf8;
 import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.TopicFilters;
@@ -47,7 +48,11 @@ final class SessionAdoption {
 
     void begin() {
         describe(from, old -> {
-            if (old.subscriptions().stream().map(Subscription::filter).allMatch(this::isMovable)) {
+            if (old.queue().withheld() > 0) { // the newer messages would overtake them [message ordering]
+                done.accept(
+                        "it has withheld messages; allow their topics and let the client receive them, or purge the queue "
+                                + SessionKind.withheldFrom(from));
+            } else if (old.subscriptions().stream().map(Subscription::filter).allMatch(this::isMovable)) {
                 create(old);
             } else {
                 done.accept(

@@ -22,11 +22,11 @@ public record SessionReport(SessionDescription session, @Nullable LiveConnection
         return session.subscriptions().isEmpty() && live != null ? live.subscriptions() : session.subscriptions();
     }
 
-    /** Returns the number of messages that have not been sent yet. Those in flight do not count. */
+    /** Returns the number of messages that have not been sent yet. Those in flight or withheld do not count. */
     public int waiting() {
         int sent = live == null ? 0 : live.view().inFlight();
         return Math.max(
-                session.queue().messages() - sent,
+                session.queue().messages() - session.queue().withheld() - sent,
                 live == null ? 0 : live.view().waiting());
     }
 

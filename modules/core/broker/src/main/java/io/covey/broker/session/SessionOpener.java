@@ -290,9 +290,10 @@ public final class SessionOpener {
 
     /** Requests the session from the bucket, unless the node is too busy for new clients. */
     void begin(OpenRequest request) {
-        if (SessionKind.of(request.clientId()) == SessionKind.SINK_QUEUE) {
-            refusal = "client ids that start with " + SessionKind.SINK_QUEUE.clientId("")
-                    + " are reserved for the queues of sinks";
+        SessionKind kind = SessionKind.of(request.clientId());
+        if (kind == SessionKind.SINK_QUEUE || kind == SessionKind.WITHHELD) {
+            refusal = "client ids that start with " + kind.clientId("") + " are reserved for "
+                    + (kind == SessionKind.SINK_QUEUE ? "the queues of sinks" : "withheld messages");
             loop.atEndOfTurn(() -> refuse(ReasonCode.CLIENT_IDENTIFIER_NOT_VALID));
             return;
         }

@@ -10,6 +10,7 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.QueueEntry;
+import io.covey.connection.delivery.OutboundDeliveries;
 import io.covey.protocol.Delivery;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -100,6 +101,21 @@ final class SessionQueue implements QueueConsumer {
             handed(result);
             if (result instanceof Result.Dispatched && client.isOpen()) {
                 client.protocol().acknowledgementsConfirmed(clock.nowMillis());
+                subscriptions.canSendNow();
+                memberships.pump();
+                client.settle();
+            }
+        });
+    }
+
+    /** Submits the command behind the pending acknowledgements, which free the window that it fills. */
+    void withhold(Command.Withhold command) {
+        flushAcknowledgements();
+        client.lane().submit(command, true, result -> {
+            handed(result instanceof Result.Withheld withheld ? withheld.dispatched() : result);
+            OutboundDeliveries deliveries = client.isOpen() ? client.protocol().deliveries() : null;
+            if (result instanceof Result.Withheld withheld && deliveries != null) {
+                deliveries.withheld(withheld, clock.nowMillis());
                 subscriptions.canSendNow();
                 memberships.pump();
                 client.settle();

@@ -65,9 +65,6 @@ public final class SharedMemberships {
                 join(subscription, completed(subscription.filter(), shares), false, withdrawIfForeign(subscription));
             }
         }
-        if (!shares.isEmpty()) {
-            requestTick(); // the client may have left the group of a withheld message
-        }
     }
 
     ConnectionLoans loans() {
@@ -87,7 +84,7 @@ public final class SharedMemberships {
         return due;
     }
 
-    /** Runs the connection's one timer. It polls for withheld messages, because an ACL change is not announced. */
+    /** Runs the connection's one timer. */
     void tick() {
         List<GroupConsumer> consumers = Objects.requireNonNull(due);
         due = null;
@@ -95,13 +92,11 @@ public final class SharedMemberships {
         if (client == null) {
             return;
         }
-        if (loans().ticks++ == 0) {
-            client.whenWithheld(this::requestTick);
-        }
+        loans().ticks++;
         pump(client);
         consumers.forEach(GroupConsumer::tick);
         loans().expire(client);
-        if (client.isWithholding() || !loans().isEmpty()) {
+        if (!loans().isEmpty()) {
             requestTick();
         }
     }
@@ -275,7 +270,6 @@ public final class SharedMemberships {
 
     private void pump(LentDeliveries client) {
         pumping = true;
-        client.sendWithheld(shard.clock.lastMillis());
         boolean wantsPlace = false;
         int served = 0;
         for (int i = 0; i < active.size(); i++) {

@@ -40,6 +40,8 @@ public record BatchResult(List<Result> results, RouteDelta routes, List<OutboxEn
                 bytes += sum(dispatched.entries(), size);
             } else if (results.get(i) instanceof Result.SessionOpened opened) {
                 bytes += sum(opened.entries(), size);
+            } else if (results.get(i) instanceof Result.Withheld withheld) {
+                bytes += sum(withheld.dispatched().entries(), size);
             }
         }
         for (int i = 0; i < loans.size(); i++) {

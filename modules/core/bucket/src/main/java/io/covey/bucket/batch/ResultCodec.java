@@ -36,6 +36,7 @@ public final class ResultCodec {
     private static final int WITH_PARKED = 2;
     private static final int PREPARED = 4;
     private static final int WITH_USER = 8;
+    private static final int WITHHOLDS = 16;
 
     private ResultCodec() {}
 
@@ -60,6 +61,7 @@ public final class ResultCodec {
             case SUBSCRIPTIONS_CHANGED -> writeSubscriptionsChanged(out, (Result.SubscriptionsChanged) result);
             case APPENDED -> writeAppended(out, (Result.Appended) result);
             case DISPATCHED -> writeDispatched(out, (Result.Dispatched) result);
+            case WITHHELD -> writeWithheld(out, (Result.Withheld) result);
             case QOS2_RECEIVED -> writeQos2Received(out, (Result.Qos2Received) result);
             case MESSAGE_ID_CLAIMED -> writeMessageId(out, (Result.MessageIdClaimed) result);
             case QOS2_RELEASED -> writeQos2Released(out, (Result.Qos2Released) result);
@@ -131,6 +133,12 @@ public final class ResultCodec {
             case SUBSCRIPTIONS_CHANGED -> new Result.SubscriptionsChanged(ListCodec.read(in, ByteReader::bool));
             case APPENDED -> readAppended(in);
             case DISPATCHED -> readDispatched(in);
+            case WITHHELD ->
+                new Result.Withheld(
+                        ListCodec.read(in, ByteReader::varLong),
+                        Result.WithheldState.read(in),
+                        in.bool(),
+                        readDispatched(in));
             case QOS2_RECEIVED -> new Result.Qos2Received(in.varLong(), in.varLong(), in.bool());
             case MESSAGE_ID_CLAIMED -> new Result.MessageIdClaimed(in.varLong(), in.varLong(), in.bool(), in.string());
             case QOS2_RELEASED -> new Result.Qos2Released(in.bool(), in.varLong(), in.varLong());
@@ -269,7 +277,13 @@ public final class ResultCodec {
         return out;
     }
 
-    private static Result readDispatched(ByteReader in) {
+    private static ByteWriter writeWithheld(ByteWriter out, Result.Withheld withheld) {
+        ListCodec.write(withheld.kept(), ByteWriter::varLong, out);
+        withheld.state().write(out).bool(withheld.coversQos2());
+        return writeDispatched(out, withheld.dispatched());
+    }
+
+    private static Result.Dispatched readDispatched(ByteReader in) {
         return new Result.Dispatched(
                 ListCodec.read(in, ResultCodec::readEntry),
                 in.varLong(),
@@ -453,15 +467,21 @@ public final class ResultCodec {
     }
 
     private static ByteWriter writeOpened(ByteWriter out, Result.SessionOpened opened) {
+        Result.WithheldState withheld = opened.withheld();
         out.varLong(opened.epoch()).varLong(opened.incarnation());
-        out.u8((opened.sessionPresent() ? SESSION_PRESENT : 0) | (opened.parkedBelow() != 0 ? WITH_PARKED : 0));
+        out.u8((opened.sessionPresent() ? SESSION_PRESENT : 0)
+                | (opened.parkedBelow() != 0 ? WITH_PARKED : 0)
+                | (withheld != null ? WITHHOLDS : 0));
         ListCodec.write(opened.predecessors(), (writer, predecessor) -> predecessor.write(writer), out);
         ListCodec.write(opened.entries(), ResultCodec::writeEntry, out);
         out.varLong(opened.nextSequence());
         ListCodec.write(opened.received(), ResultCodec::writeReceipt, out);
         ListCodec.write(opened.subscriptions(), (writer, subscription) -> subscription.write(writer), out);
         ListCodec.write(opened.shares(), ResultCodec::writeProgress, out);
-        return opened.parkedBelow() == 0 ? out : out.varLong(opened.parkedBelow());
+        if (opened.parkedBelow() != 0) {
+            out.varLong(opened.parkedBelow());
+        }
+        return withheld == null ? out : withheld.write(out);
     }
 
     private static Result readOpened(ByteReader in, int format) {
@@ -478,7 +498,8 @@ public final class ResultCodec {
                 ListCodec.read(in, ResultCodec::readReceipt),
                 ListCodec.read(in, Subscription::read),
                 ListCodec.read(in, ResultCodec::readProgress),
-                (flags & WITH_PARKED) == 0 ? 0 : in.varLong());
+                (flags & WITH_PARKED) == 0 ? 0 : in.varLong(),
+                (flags & WITHHOLDS) == 0 ? null : Result.WithheldState.read(in));
     }
 
     private static void writeProgress(ByteWriter out, Result.ShareProgress progress) {
@@ -557,6 +578,7 @@ public final class ResultCodec {
                         ? 0
                         : SESSION_PRESENT
                                 | (session.prepared() ? PREPARED : 0)
+                                | (session.queue().withheld() == 0 ? 0 : WITHHOLDS)
                                 | (session.user() == null ? 0 : WITH_USER));
         if (session == null) {
             return out;
@@ -571,8 +593,11 @@ public final class ResultCodec {
                 .i64(queue.oldestPublishedAtMillis())
                 .varInt(queue.inFlight())
                 .varLong(queue.droppedByLimit())
-                .varLong(queue.droppedByExpiry())
-                .varInt(session.receivedUnreleased());
+                .varLong(queue.droppedByExpiry());
+        if (queue.withheld() != 0) {
+            out.varInt(queue.withheld());
+        }
+        out.varInt(session.receivedUnreleased());
         return session.user() == null ? out : out.string(session.user());
     }
 
@@ -589,7 +614,13 @@ public final class ResultCodec {
                 in.i64(),
                 ListCodec.read(in, Subscription::read),
                 new Result.QueueStatistics(
-                        in.varInt(), in.varLong(), in.i64(), in.varInt(), in.varLong(), in.varLong()),
+                        in.varInt(),
+                        in.varLong(),
+                        in.i64(),
+                        in.varInt(),
+                        in.varLong(),
+                        in.varLong(),
+                        (flags & WITHHOLDS) == 0 ? 0 : in.varInt()),
                 in.varInt(),
                 (flags & PREPARED) != 0,
                 (flags & WITH_USER) == 0 ? null : in.string()));

@@ -757,6 +757,66 @@ public sealed interface Command {
     }
 
     /**
+     * Reports that a connection has checked its dispatched messages against the ACL, and moves the denied ones to the
+     * session's withheld messages (ADR 0047). Returns {@link Result.Withheld}.
+     *
+     * @param checkedBelow the connection sends no message from this sequence on before its next such command
+     * @param denied the sequences to withhold, ascending. No connection has sent them
+     * @param heldMessages the denied messages that must keep their sequence. They no longer count towards the window
+     * @param heldBytes the size of these messages
+     * @param recheck whether the ACL may allow withheld messages, so that all of them must be dispatched again
+     * @param acl the fingerprint of the ACL. Without {@code recheck}, it denies all withheld messages
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never changed or compared
+    record Withhold(
+            String clientId,
+            long epoch,
+            long checkedBelow,
+            long[] denied,
+            int heldMessages,
+            long heldBytes,
+            boolean recheck,
+            long acl)
+            implements Command {
+        public Withhold {
+            check(heldMessages >= 0 && heldBytes >= 0, "held");
+        }
+
+        @Override
+        public CommandType type() {
+            return CommandType.WITHHOLD;
+        }
+
+        @Override
+        public int formatMin() {
+            return FormatVersion.WITHHELD_MESSAGES;
+        }
+
+        @Override
+        public long sizeBytes() {
+            return BYTES + (long) Long.BYTES * denied.length;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            ListCodec.writeLongs(denied, out.string(clientId).varLong(epoch).varLong(checkedBelow));
+            out.varInt(heldMessages).varLong(heldBytes).bool(recheck).i64(acl);
+        }
+
+        static Withhold read(ByteReader in) {
+            return new Withhold(
+                    in.string(),
+                    in.varLong(),
+                    in.varLong(),
+                    ListCodec.readLongs(in),
+                    in.varInt(),
+                    in.varLong(),
+                    in.bool(),
+                    in.i64());
+        }
+    }
+
+    /**
      * Fetches the connection's messages from the given sequence onward, after hints were lost. Also dispatches waiting
      * messages that fit into the window.
      */

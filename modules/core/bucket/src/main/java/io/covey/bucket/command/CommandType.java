@@ -36,6 +36,7 @@ public enum CommandType {
     COMPLETE_TAKEOVER(20),
     READ_NODES(21),
     READ_ROUTE_PAGE(31),
+    WITHHOLD(60),
     APPEND_TO_SINKS(24),
     CHOOSE_PATHS(114),
     RECORD_EVENTS(25),
@@ -211,6 +212,7 @@ public enum CommandType {
             case UNSUBSCRIBE -> Command.Unsubscribe.read(in);
             case ENQUEUE_RETAINED -> Command.EnqueueRetained.read(in);
             case FETCH -> Command.Fetch.read(in);
+            case WITHHOLD -> Command.Withhold.read(in);
             case RECEIVE_QOS2 -> Command.ReceiveQos2.read(in);
             case RELEASE_QOS2 -> Command.ReleaseQos2.read(in);
             case ADVANCE_WATERMARK -> Command.AdvanceWatermark.read(in);

@@ -10,6 +10,7 @@ import io.covey.bucket.tenant.TenantUsage;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Delivery;
+import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.routing.RoutePage;
@@ -81,6 +82,7 @@ public sealed interface Result {
      * @param shares the number of messages that the session has completed, per Shared Subscription
      * @param parkedBelow the sequences from {@code nextSequence} up to this one follow later, and earlier connections
      *     may have sent them; 0 if there are none
+     * @param withheld the state of the withheld messages, or null if there are none
      */
     record SessionOpened(
             long epoch,
@@ -92,8 +94,35 @@ public sealed interface Result {
             List<PendingPubrel> received,
             List<Subscription> subscriptions,
             List<ShareProgress> shares,
-            long parkedBelow)
+            long parkedBelow,
+            @Nullable WithheldState withheld)
             implements Result {
+        /** Creates the result for a session without withheld messages; see {@link Command.Withhold}. */
+        public SessionOpened(
+                long epoch,
+                long incarnation,
+                boolean sessionPresent,
+                List<SupersededConnection> predecessors,
+                List<QueueEntry> entries,
+                long nextSequence,
+                List<PendingPubrel> received,
+                List<Subscription> subscriptions,
+                List<ShareProgress> shares,
+                long parkedBelow) {
+            this(
+                    epoch,
+                    incarnation,
+                    sessionPresent,
+                    predecessors,
+                    entries,
+                    nextSequence,
+                    received,
+                    subscriptions,
+                    shares,
+                    parkedBelow,
+                    null);
+        }
+
         /** Creates the result for a session without Shared Subscriptions. */
         public SessionOpened(
                 long epoch,
@@ -346,6 +375,45 @@ public sealed interface Result {
         @Override
         public ResultType type() {
             return ResultType.DISPATCHED;
+        }
+    }
+
+    /**
+     * The result of {@link Command.Withhold}.
+     *
+     * @param kept the denied sequences that stay dispatched, because their messages may have to return to a group
+     * @param coversQos2 whether the connection may now send a QoS 2 message
+     */
+    record Withheld(List<Long> kept, WithheldState state, boolean coversQos2, Dispatched dispatched) implements Result {
+        @Override
+        public ResultType type() {
+            return ResultType.WITHHELD;
+        }
+    }
+
+    /**
+     * What a connection needs to decide whether its session's withheld messages must be checked again. During a recheck,
+     * the last three components describe only the messages that it has passed.
+     *
+     * @param stored whether any message is withheld
+     * @param paused whether the session's queue waits for further {@link Command.Withhold} commands
+     * @param allTopics whether {@code topics} has the topic of every withheld message
+     * @param deniedBy the fingerprint of an ACL that denies all withheld messages, or {@link #UNKNOWN_ACL}
+     */
+    record WithheldState(boolean stored, boolean paused, List<String> topics, boolean allTopics, long deniedBy) {
+        /** No ACL has this fingerprint. */
+        public static final long UNKNOWN_ACL = 0;
+
+        /** The state of a session without withheld messages. */
+        public static final WithheldState NONE = new WithheldState(false, false, List.of(), true, UNKNOWN_ACL);
+
+        public ByteWriter write(ByteWriter out) {
+            ListCodec.write(topics, ByteWriter::string, out.bool(stored).bool(paused));
+            return out.bool(allTopics).i64(deniedBy);
+        }
+
+        public static WithheldState read(ByteReader in) {
+            return new WithheldState(in.bool(), in.bool(), ListCodec.read(in, ByteReader::string), in.bool(), in.i64());
         }
     }
 
@@ -863,10 +931,11 @@ public sealed interface Result {
     }
 
     /**
-     * The statistics of one session's queue.
+     * The statistics of one session's queue, including its withheld messages.
      *
-     * @param inFlight the number of messages dispatched to the connection
+     * @param inFlight the number of messages dispatched to the connection, except withheld ones
      * @param droppedByLimit the number of messages dropped because the queue was full
+     * @param withheld the number of messages that wait until the ACL allows them
      */
     record QueueStatistics(
             int messages,
@@ -874,7 +943,19 @@ public sealed interface Result {
             long oldestPublishedAtMillis,
             int inFlight,
             long droppedByLimit,
-            long droppedByExpiry) {
+            long droppedByExpiry,
+            int withheld) {
+        /** Creates the statistics of a queue without withheld messages. */
+        public QueueStatistics(
+                int messages,
+                long bytes,
+                long oldestPublishedAtMillis,
+                int inFlight,
+                long droppedByLimit,
+                long droppedByExpiry) {
+            this(messages, bytes, oldestPublishedAtMillis, inFlight, droppedByLimit, droppedByExpiry, 0);
+        }
+
         /** The statistics of a transient session, which has no queue in the bucket. */
         public static final QueueStatistics NONE = new QueueStatistics(0, 0, -1, 0, 0, 0);
     }

@@ -31,6 +31,7 @@ public enum ResultType {
     CONNECTED_ELSEWHERE(17),
     NODE_LIST(18),
     BOUND_TO_OTHER_USER(19),
+    WITHHELD(60),
     SINKS_APPENDED(20),
     PATHS_CHOSEN(114),
     ROUTE_PAGE(31),

@@ -7,6 +7,7 @@ import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.SessionKind;
+import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionMatcher;
 import io.covey.bucket.session.SessionState;
@@ -86,6 +87,7 @@ public final class SessionMaintenance {
         return session.owner() == null
                 && session.expirySeconds() > expirySecondsMax
                 && !session.isSinkQueue()
+                && session.kind() != SessionKind.WITHHELD
                 && !memoryAccount.protectsDeadLetters(session.kind());
     }
 
@@ -130,10 +132,14 @@ public final class SessionMaintenance {
         return new Result.SessionsDeleted(1, false);
     }
 
-    private static boolean hasNewMessages(@Nullable DurableState durable, MaintenanceCommand.DeleteUnchanged delete) {
-        return durable != null
-                && (durable.queue().messages() > delete.messagesMax()
-                        || durable.queue().scans().hasPublishedAfter(delete.untilMillis()));
+    private boolean hasNewMessages(@Nullable DurableState durable, MaintenanceCommand.DeleteUnchanged delete) {
+        if (durable == null) {
+            return false;
+        }
+        DeliveryQueue store = sessions.withheld().peek(durable);
+        return sessions.withheld().statistics(durable).messages() > delete.messagesMax()
+                || durable.queue().scans().hasPublishedAfter(delete.untilMillis())
+                || (store != null && store.scans().hasPublishedAfter(delete.untilMillis()));
     }
 
     public Result delete(MaintenanceCommand.DeleteSessions delete, long nowMillis) {

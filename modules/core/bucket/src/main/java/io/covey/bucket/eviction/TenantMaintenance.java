@@ -192,6 +192,7 @@ public final class TenantMaintenance {
         SessionStore store = sessions.store();
         List<SessionState> offline = store.scan(slot -> !store.isDormant(slot) || tenant.owns(store.clientIdAt(slot)))
                 .filter(session -> session.owner() == null && owns(tenant, session))
+                .filter(session -> session.kind() != SessionKind.WITHHELD) // it ends with its client's session
                 .limit(max)
                 .toList();
         offline.forEach(session -> sessions.deleteWithoutWill(store.wake(session), nowMillis));

@@ -2,6 +2,7 @@ package io.covey.bucket.memory;
 
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.SelfTestClient;
+import io.covey.bucket.model.SessionKind;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,11 @@ public final class DropRecorder {
     }
 
     public void record(DropReport drop) {
+        if (SessionKind.isWithheld(drop.receiver())) {
+            String client = SessionKind.receiverOf(drop.receiver());
+            record(new DropReport(client, drop.cause(), drop.limit(), drop.topic(), drop.count()));
+            return;
+        }
         if (events != null) {
             events.accept(drop);
         }

@@ -63,6 +63,7 @@ public final class MemoryAccount {
     private long spilledRuns;
     private long queuedMessages;
     private long queuedBytes;
+    private long withheldMessages;
     private long droppedByQueueLimit;
     private long droppedByExpiry;
     private long refused;
@@ -335,6 +336,15 @@ public final class MemoryAccount {
         tenants.add(tenant, TenantLedger.Item.QUEUED_BYTES, addedBytes);
         queuedMessages += addedMessages;
         queuedBytes += addedBytes;
+    }
+
+    /** Adjusts the number of queued messages that the ACL denies. */
+    public void countWithheld(long added) {
+        withheldMessages += added;
+    }
+
+    public long withheldMessages() {
+        return withheldMessages;
     }
 
     public TenantLedger tenants() {

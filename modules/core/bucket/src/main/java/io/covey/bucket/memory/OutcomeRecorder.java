@@ -1,6 +1,7 @@
 package io.covey.bucket.memory;
 
 import io.covey.bucket.model.QueueName;
+import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.model.event.ClientEvent;
 import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.bucket.model.event.TrackedMessage;
@@ -46,7 +47,7 @@ public final class OutcomeRecorder {
 
     public void record(String clientId, DeliveryOutcome outcome) {
         outcomes = outcomes.isEmpty() ? new ArrayList<>() : outcomes;
-        outcomes.add(new ClientEvent(nowMillis, clientId, 0, "", null, outcome));
+        outcomes.add(new ClientEvent(nowMillis, SessionKind.receiverOf(clientId), 0, "", null, outcome));
     }
 
     public void record(Broadcasts dropped) {

@@ -39,6 +39,9 @@ public final class FormatVersion {
     /** A retained message stays tracked in its store, and a receipt can have the reason {@code retained}. */
     public static final int RETAINED_RECEIPTS = 15;
 
+    /** A session can withhold the queued messages that the ACL denies. */
+    public static final int WITHHELD_MESSAGES = 15;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 15;
 

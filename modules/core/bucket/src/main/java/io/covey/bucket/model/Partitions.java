@@ -7,9 +7,9 @@ package io.covey.bucket.model;
 public final class Partitions {
     private Partitions() {}
 
-    /** Returns the partition of a client id, 0 to {@code count - 1}. */
+    /** Returns the partition of a client id, 0 to {@code count - 1}. It also stores the client's withheld messages. */
     public static int ofClient(String clientId, int count) {
-        return Math.floorMod(hash(clientId), count);
+        return Math.floorMod(hash(clientId.startsWith("$") ? SessionKind.receiverOf(clientId) : clientId), count);
     }
 
     /** Returns the partition of a retained message's topic, 0 to {@code count - 1}. */
@@ -30,7 +30,7 @@ public final class Partitions {
      */
     private static int hash(String text) {
         int hash = 0x811C9DC5;
-        for (int i = 0; i < text.length(); i++) {
+        for (int i = 0, length = text.length(); i < length; i++) {
             hash = (hash ^ text.charAt(i)) * 0x01000193;
         }
         hash ^= hash >>> 16;

@@ -9,7 +9,7 @@ import io.covey.protocol.ByteWriter;
  * @param name the client id of a session, or the filter of a Shared Subscription
  * @param group whether the queue belongs to a Shared Subscription
  * @param part which queue of the group this is: {@link #HOME}, or 1 to {@link GroupLayout#PARTS}. Without a group, it marks
- *     the names of broadcast logs
+ *     the names of broadcast logs and of withheld messages
  * @param setAside whether this is the queue for those messages of the part that no member can receive
  */
 public record QueueName(String name, boolean group, int part, boolean setAside) {
@@ -19,6 +19,7 @@ public record QueueName(String name, boolean group, int part, boolean setAside) 
     private static final int SET_ASIDE = 128;
     private static final int BROADCAST_LOG = 1;
     private static final int BROADCAST_READER = 2;
+    private static final int WITHHELD = 3;
 
     /** Names the queue of a session, or the home queue of a group. */
     public QueueName(String name, boolean group) {
@@ -37,6 +38,17 @@ public record QueueName(String name, boolean group, int part, boolean setAside) 
     /** Names the messages that broadcast logs hold for a session. */
     public static QueueName ofBroadcastReader(String clientId) {
         return new QueueName(clientId, false, BROADCAST_READER, false);
+    }
+
+    /** Names a session's queue for the operator. A store of withheld messages is a part of its client's queue. */
+    public static QueueName attributed(String sessionId) {
+        return new QueueName(
+                SessionKind.receiverOf(sessionId), false, SessionKind.isWithheld(sessionId) ? WITHHELD : HOME, false);
+    }
+
+    /** Returns the id of the session that stores this queue; the inverse of {@link #attributed}. */
+    public String sessionId() {
+        return !group && part == WITHHELD ? SessionKind.withheldFrom(name) : name;
     }
 
     public boolean isBroadcastLog() {

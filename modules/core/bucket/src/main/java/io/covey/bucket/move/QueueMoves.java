@@ -10,6 +10,7 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.deduplication.DeduplicationTable;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.bucket.outbox.Outbox;
 import io.covey.bucket.queue.DeliveryQueue;
@@ -60,6 +61,9 @@ public final class QueueMoves {
                 || (start.withInFlight() && source.session().owner() != null)) {
             return new Result.MoveStarted(session != null, messages, unfinished != null, unfinished);
         }
+        if (sessions.withheld().isRechecking(source)) {
+            return EmptyResults.FENCED; // [message ordering]
+        }
         MovedEntries taken = new MovedEntries(source.queue(), start.max());
         List<Long> inFlight = start.withInFlight() ? taken.copyInFlight() : List.of();
         taken.takeWaiting();
@@ -85,7 +89,7 @@ public final class QueueMoves {
         if (!wasRejected && origins.isDuplicate(origin)) {
             return consumerOf(target);
         }
-        if (target == null || target.session().isSinkQueue()) {
+        if (target == null || target.session().isSinkQueue() || SessionKind.isWithheld(append.clientId())) {
             origins.record(origin.rejection(), nowMillis);
             return EmptyResults.FENCED;
         }

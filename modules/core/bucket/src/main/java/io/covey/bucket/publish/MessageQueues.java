@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -151,7 +152,19 @@ public final class MessageQueues {
                 return QuotaReason.QUEUE;
             }
         }
-        return !refuses || admitSeparateCopies(message, limits) ? null : QuotaReason.QUEUE;
+        return !refuses
+                        || (admitSeparateCopies(message, limits)
+                                && (memoryAccount.withheldMessages() == 0 || admitWithheld(message, matched)))
+                ? null
+                : QuotaReason.QUEUE;
+    }
+
+    /** Returns whether each session that is denied the message's topic can withhold another message. */
+    private boolean admitWithheld(Message message, List<DurableState> matched) {
+        long entryBytes = QueueEntry.queueBytes(message, 0);
+        return Stream.concat(matched.stream(), index.separate().stream().map(Subscriber::session))
+                .noneMatch(durable -> sessions.withheld().isFullFor(durable, message.topic(), entryBytes)
+                        && memoryAccount.mayRejectFor(durable.queue().tenant()));
     }
 
     /** Returns whether each session's queue has capacity for all of its copies together. */

@@ -75,6 +75,14 @@ public final class OperatorQueries {
         if (session == null || durable == null) {
             return new Result.MessagesDropped(0);
         }
+        DurableState store = sessions.withheld().storeOf(durable);
+        if (store != null) {
+            Result withheld =
+                    remove(new MaintenanceCommand.PurgeOldest(store.clientId(), purge.max(), purge.untilMillis()));
+            if (!withheld.equals(new Result.MessagesDropped(0))) {
+                return withheld; // the caller repeats the command for the rest
+            }
+        }
         DeliveryQueue queue = durable.queue();
         int removed = queue.scans().removeOldest(purge.max(), purge.untilMillis(), DropReport.Cause.DELETED.reason());
         if (removed < 0) {
@@ -127,6 +135,12 @@ public final class OperatorQueries {
                         all ? DropReport.Cause.DELETED.reason() : DeliveryOutcome.MOVED);
         if (all) { // with fingerprints, the messages were moved to another queue
             durable.queue().drops().reportPurged(removed);
+            DurableState store = sessions.withheld().storeOf(durable);
+            if (store != null
+                    && remove(new MaintenanceCommand.PurgeQueue(store.clientId(), List.of()))
+                            instanceof Result.MessagesDropped withheld) {
+                removed += withheld.messages();
+            }
         }
         sessions.reschedule(session);
         return new Result.MessagesDropped(removed);

@@ -72,9 +72,7 @@ public final class RankedSearch {
         }
         if (query instanceof RankedQuery.Selected wanted) {
             return rank(
-                    wanted,
-                    maintenance.selected(wanted.selection(), nowMillis).map(SlicedSearch::describe),
-                    rank.max());
+                    wanted, maintenance.selected(wanted.selection(), nowMillis).map(scans::describe), rank.max());
         }
         RankedQuery.Groups wanted = (RankedQuery.Groups) query;
         return rank(
@@ -96,7 +94,7 @@ public final class RankedSearch {
         return filter.only().stream()
                 .flatMap(clientId -> Stream.ofNullable(sessions.store().peek(clientId)))
                 .filter(session -> SessionMatcher.matches(filter, session, nowMillis))
-                .map(SlicedSearch::describe);
+                .map(scans::describe);
     }
 
     public Result list(MaintenanceCommand.ListSessions list, long nowMillis) {

@@ -9,6 +9,7 @@ import io.covey.bucket.delayed.DelayedStore;
 import io.covey.bucket.eviction.SessionMaintenance;
 import io.covey.bucket.model.DelayedKey;
 import io.covey.bucket.model.DelayedMessage;
+import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.retained.RetainedStore;
 import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionMatcher;
@@ -131,7 +132,7 @@ public final class SlicedSearch {
         if (!filter.clientIds().equals("*") || filter.queued() || filter.dropped() || filter.offlineMillisMin() > 0) {
             return OptionalInt.empty();
         }
-        int all = sessions.size() - sessions.selfTests();
+        int all = sessions.counted() - sessions.selfTests();
         int connected = sessions.connections().clients() - sessions.selfTests();
         for (SessionState session : sessions.reserved()) { // a client may have had such an id before it was reserved
             all -= session.isSinkQueue() ? 1 : 0;
@@ -145,7 +146,7 @@ public final class SlicedSearch {
                 });
     }
 
-    private static int offer(Scan<Result.SessionSummary> scan, SessionState session, boolean matches) {
+    private int offer(Scan<Result.SessionSummary> scan, SessionState session, boolean matches) {
         if (matches) {
             scan.found.add(describe(session));
         }
@@ -182,16 +183,18 @@ public final class SlicedSearch {
         });
     }
 
-    static Result.SessionSummary describe(SessionState session) {
+    /** Summarizes a session. Its queue includes its withheld messages. */
+    Result.SessionSummary describe(SessionState session) {
         DurableState durable = session.durable();
+        DeliveryQueue store = durable == null ? null : sessions.withheld().peek(durable);
         return new Result.SessionSummary(
                 session.clientId(),
                 session.owner() != null,
                 session.disconnectedAtMillis(),
                 session.expirySeconds(),
                 durable == null ? 0 : durable.subscriptionCount(),
-                durable == null ? 0 : durable.queue().messages(),
-                durable == null ? 0 : durable.queue().bytes(),
+                (durable == null ? 0 : durable.queue().messages()) + (store == null ? 0 : store.messages()),
+                (durable == null ? 0 : durable.queue().bytes()) + (store == null ? 0 : store.bytes()),
                 durable == null ? 0 : durable.queue().droppedByLimit());
     }
 

@@ -30,6 +30,7 @@ public final class Backlog {
     private static final int SPILLED = 1;
     private static final int PINNED = 2;
     private static final int RECEIPTS = 4;
+    private static final int WITHHOLDING = 8;
 
     private final MemoryAccount memoryAccount;
     private final SpillIndex spillIndex;
@@ -42,6 +43,7 @@ public final class Backlog {
     private long pinnedUntilMillis;
 
     private boolean holdsReceipts;
+    private @Nullable Withholding withholding;
 
     public Backlog(MemoryAccount memoryAccount, SpillIndex spillIndex) {
         this.memoryAccount = memoryAccount;
@@ -245,6 +247,21 @@ public final class Backlog {
         holdsReceipts = memoryAccount.exceedsQueueLimits() || (holdsReceipts && !queueIsEmpty);
     }
 
+    /** Returns the state of a session whose ACL denies some of its messages, or null. */
+    public @Nullable Withholding withholding() {
+        return withholding;
+    }
+
+    /** Sets the state and charges its memory. Call it again after every change of the state. */
+    public void setWithholding(@Nullable Withholding state) {
+        memoryAccount.add(-(withholding == null ? 0 : withholding.chargedBytes));
+        withholding = state;
+        if (state != null) {
+            state.chargedBytes = state.bytes();
+            memoryAccount.add(state.chargedBytes);
+        }
+    }
+
     public boolean isPinned(long nowMillis) {
         return nowMillis < pinnedUntilMillis;
     }
@@ -353,9 +370,16 @@ public final class Backlog {
         snapshot.out().varInt(head.size());
         head.forEach(snapshot::entry);
         boolean pinned = isPinned(snapshot.timeMillis());
-        snapshot.out().u8((spilled != null ? SPILLED : 0) | (pinned ? PINNED : 0) | (holdsReceipts ? RECEIPTS : 0));
+        snapshot.out()
+                .u8((spilled != null ? SPILLED : 0)
+                        | (pinned ? PINNED : 0)
+                        | (holdsReceipts ? RECEIPTS : 0)
+                        | (withholding != null ? WITHHOLDING : 0));
         if (pinned) {
             snapshot.out().varLong(pinnedUntilMillis);
+        }
+        if (withholding != null) {
+            withholding.write(snapshot.out());
         }
         if (spilled != null) {
             spilled.write(snapshot);
@@ -376,6 +400,10 @@ public final class Backlog {
         int flags = snapshot.hasSpilledQueues() ? snapshot.in().u8() : 0;
         holdsReceipts = (flags & RECEIPTS) != 0;
         pinnedUntilMillis = (flags & PINNED) == 0 ? 0 : snapshot.in().varLong();
+        if ((flags & WITHHOLDING) != 0) {
+            withholding = Withholding.read(snapshot.in());
+            memoryAccount.add(snapshot.isDormant() ? 0 : withholding.chargedBytes);
+        }
         if ((flags & SPILLED) == 0) {
             return 0;
         }

@@ -10,6 +10,7 @@ import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QueueOverflow;
+import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.Message;
@@ -42,6 +43,9 @@ public final class DeliveryQueue implements SpillableQueue {
     private final String tenant;
     private final String clientId;
 
+    /** Whether this queue stores the withheld messages of another. */
+    private final boolean withheld;
+
     private final DispatchedMessages dispatched;
     private final Backlog waiting;
 
@@ -64,6 +68,7 @@ public final class DeliveryQueue implements SpillableQueue {
         this.memoryAccount = memoryAccount;
         this.clientId = clientId;
         this.tenant = Namespace.tenantOf(clientId);
+        this.withheld = SessionKind.isWithheld(clientId);
         this.dispatched = new DispatchedMessages(memoryAccount.delivery());
         this.waiting = new Backlog(memoryAccount, spillIndex);
     }
@@ -230,6 +235,11 @@ public final class DeliveryQueue implements SpillableQueue {
      */
     public long addDispatched(QueuedMessage entry, SharedSubscriptionState share) {
         dispatchAll(share);
+        return dispatchAhead(entry);
+    }
+
+    /** Adds an entry ahead of the waiting ones, regardless of the window, and returns its sequence. */
+    long dispatchAhead(QueuedMessage entry) {
         charge(entry);
         trackSent(entry);
         return dispatched.add(entry);
@@ -257,10 +267,10 @@ public final class DeliveryQueue implements SpillableQueue {
     public long refillBytes(int window, long nextBytes, long averageBytes) {
         long bytesMax =
                 Math.min(dispatchedBytesMax(), memoryAccount.delivery().sessionBytesMax(dispatched.progressAtMillis()));
-        if (inFlight() > window / 2 || inFlightBytes() > bytesMax / 2 || !windowAdmits(nextBytes, window)) {
+        if (inWindow() > window / 2 || windowBytes() > bytesMax / 2 || !windowAdmits(nextBytes, window)) {
             return 0;
         }
-        return Math.max(1, Math.min(bytesMax - inFlightBytes(), averageBytes * (window - inFlight())));
+        return Math.max(1, Math.min(bytesMax - windowBytes(), averageBytes * (window - inWindow())));
     }
 
     /** Dispatches waiting entries until the window is full, dropping expired ones. */
@@ -299,7 +309,7 @@ public final class DeliveryQueue implements SpillableQueue {
         return memoryAccount.outcomes().delays(entry.held().message()) && !mayRejectReceipts(memoryAccount.limits());
     }
 
-    private void dropExpired(QueuedMessage entry) {
+    void dropExpired(QueuedMessage entry) {
         outcomes().record(entry, DropReport.Cause.MESSAGE_EXPIRED.reason(), false);
         drops().reportExpired(entry.held().message().withTracking(false));
         discard(entry);
@@ -318,16 +328,19 @@ public final class DeliveryQueue implements SpillableQueue {
     public DeliveryWait.@Nullable Cause waitCause(int window) {
         QueuedMessage next = waiting.first();
         // A load from disk waits until half of the window is free.
-        if (waiting.isEmpty() || inFlight() >= (next == null ? window / 2 + 1 : window)) {
+        if (waiting.isEmpty() || inWindow() >= (next == null ? window / 2 + 1 : window)) {
             return null;
         }
+        if (isPaused()) {
+            return DeliveryWait.Cause.WITHHELD;
+        }
         long nextBytes = next == null ? waiting.frontOnDisk().queueBytes() : next.queueBytes();
-        long neededBytes = inFlightBytes() + Math.max(nextBytes, next == null ? inFlightBytes() : 0);
-        if (inFlight() > 0 && neededBytes > dispatchedBytesMax()) {
+        long neededBytes = windowBytes() + Math.max(nextBytes, next == null ? windowBytes() : 0);
+        if (inWindow() > 0 && neededBytes > dispatchedBytesMax()) {
             return DeliveryWait.Cause.OWN_BYTES;
         }
         // The result is replicated, and only admits() makes the backups get the budget.
-        if (inFlight() > 0 && !memoryAccount.delivery().admits(neededBytes, dispatched.progressAtMillis())) {
+        if (inWindow() > 0 && !memoryAccount.delivery().admits(neededBytes, dispatched.progressAtMillis())) {
             return DeliveryWait.Cause.DELIVERY_BUDGET;
         }
         if (next != null) {
@@ -463,6 +476,9 @@ public final class DeliveryQueue implements SpillableQueue {
     public void removedFromDisk(long messages, long removedBytes) {
         bytes -= removedBytes;
         memoryAccount.countQueued(tenant, -messages, -removedBytes);
+        if (withheld) {
+            memoryAccount.countWithheld(-messages);
+        }
     }
 
     /** Removes the entries in memory, after {@link QueueDrops#reportEnd}. */
@@ -491,6 +507,12 @@ public final class DeliveryQueue implements SpillableQueue {
                 snapshot,
                 snapshot.isDormant() ? entry -> bytes += entry.queueBytes() : this::charge);
         bytes += bytesOnDisk;
+        Withholding state = waiting.withholding();
+        if (state != null) {
+            memoryAccount.countWithheld(state.heldMessages()); // a dormant session has none
+        } else if (withheld && !snapshot.isDormant()) {
+            memoryAccount.countWithheld((long) waiting.size() - waiting.sizeInMemory());
+        }
     }
 
     /** Counts an entry that enters the queue, or moves into it from a broadcast log. */
@@ -500,15 +522,45 @@ public final class DeliveryQueue implements SpillableQueue {
             share.countEntryAdded();
         }
         entry.retain(memoryAccount, clientId);
-        memoryAccount.countQueued(tenant, 1, entry.queueBytes());
-        bytes += entry.queueBytes();
+        long entryBytes = entry.queueBytes();
+        memoryAccount.countQueued(tenant, 1, entryBytes);
+        bytes += entryBytes;
+        if (withheld) {
+            memoryAccount.countWithheld(1);
+        }
     }
 
     private boolean windowAdmits(long entryBytes, int window) {
-        long total = inFlightBytes() + entryBytes;
-        return inFlight() < window
+        return waiting.withholding() == null
+                ? fitsWindow(dispatched.count(), dispatched.bytes() + entryBytes, window)
+                : !isPaused() && hasWindowSpace(entryBytes, window);
+    }
+
+    /** Parked entries precede the withheld ones, so they do not wait for a recheck. */
+    private boolean isPaused() {
+        Withholding state = waiting.withholding();
+        return state != null && state.isPaused() && !dispatched.isResuming();
+    }
+
+    /** Returns the number of dispatched entries, except those that the connection holds back for the ACL. */
+    private int inWindow() {
+        Withholding state = waiting.withholding();
+        return state == null ? inFlight() : Math.max(0, inFlight() - state.heldMessages());
+    }
+
+    private long windowBytes() {
+        Withholding state = waiting.withholding();
+        return state == null ? inFlightBytes() : Math.max(0, inFlightBytes() - state.heldBytes());
+    }
+
+    boolean hasWindowSpace(long entryBytes, int window) {
+        return fitsWindow(inWindow(), windowBytes() + entryBytes, window);
+    }
+
+    private boolean fitsWindow(int entries, long total, int window) {
+        return entries < window
                 && usedPacketIds() < DispatchedMessages.PACKET_IDS
-                && (inFlight() == 0
+                && (entries == 0
                         || total <= dispatchedBytesMax()
                                 && memoryAccount.delivery().admits(total, dispatched.progressAtMillis()));
     }
@@ -538,8 +590,12 @@ public final class DeliveryQueue implements SpillableQueue {
         if (share != null) {
             share.countEntryRemoved();
         }
-        bytes -= entry.queueBytes();
-        memoryAccount.countQueued(tenant, -1, -entry.queueBytes());
+        long entryBytes = entry.queueBytes();
+        bytes -= entryBytes;
+        memoryAccount.countQueued(tenant, -1, -entryBytes);
+        if (withheld) {
+            memoryAccount.countWithheld(-1);
+        }
         entry.release(memoryAccount, clientId);
     }
 

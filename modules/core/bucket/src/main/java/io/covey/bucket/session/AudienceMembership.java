@@ -4,6 +4,7 @@ import io.covey.bucket.broadcast.Audience;
 import io.covey.bucket.broadcast.Audiences;
 import io.covey.bucket.broadcast.BroadcastReader;
 import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueueEncoder;
 import io.covey.bucket.replay.ReplayedFormat;
@@ -65,6 +66,7 @@ public final class AudienceMembership {
         if (!memoryAccount.hasFormat(ReplayedFormat.BROADCAST_LOGS)
                 || session.session().owner() != null
                 || !session.mayPark()
+                || hasFullStore(session)
                 || session.queue().backlog().isPinned(nowMillis)) {
             return false;
         }
@@ -80,6 +82,12 @@ public final class AudienceMembership {
         keys.forEach(key -> index.joined(
                 session, audiences.join(key, session.queue(), session.session().disconnectedAtMillis())));
         return true;
+    }
+
+    /** An audience does not check the withheld messages of its members against their limits. */
+    private boolean hasFullStore(DurableState session) {
+        DeliveryQueue store = WithheldQueues.peek(sessions, session);
+        return store != null && !store.admits(store.bytes() / Math.max(1, store.messages()), memoryAccount.limits());
     }
 
     /** Groups the popular subscriptions so that no topic matches two groups, which would queue its message twice. */

@@ -4,6 +4,7 @@ import io.covey.bucket.broadcast.Audiences;
 import io.covey.bucket.broadcast.BroadcastReader;
 import io.covey.bucket.broadcast.DormantQueueSizes;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.queue.SpillIndex;
 import io.covey.bucket.queue.SpilledQueue;
 import io.covey.bucket.slot.HashedSlots;
@@ -169,6 +170,8 @@ public final class DormantIndex {
     /** Updates the bounds from a dormant session or its copy. */
     public void measure(DurableState durable) {
         sizes.measure(durable.session().slot, durable.queue());
-        expirySecondsBound = Math.max(expirySecondsBound, durable.session().expirySeconds());
+        if (!SessionKind.isWithheld(durable.clientId())) { // it ends with its client's session
+            expirySecondsBound = Math.max(expirySecondsBound, durable.session().expirySeconds());
+        }
     }
 }

@@ -210,7 +210,7 @@ public final class DurableState {
 
     /** Returns whether the queue may {@linkplain DeliveryQueue#park park}. Those of bridges and sinks are few. */
     boolean mayPark() {
-        return session.kind() == SessionKind.CLIENT
+        return (session.kind() == SessionKind.CLIENT || session.kind() == SessionKind.WITHHELD)
                 && !session.isMoving()
                 && queue.ownLimits().equals(QueueLimits.BUCKET_DEFAULTS)
                 && shares.isEmpty()
@@ -284,6 +284,9 @@ public final class DurableState {
      * with queued messages, which a new connection must recognize as a group's.
      */
     List<Result.ShareProgress> progress() {
+        if (shares.isEmpty() && unsubscribed.isEmpty()) {
+            return List.of();
+        }
         List<Result.ShareProgress> all = new ArrayList<>(shares.size());
         shares.forEach(share -> all.add(new Result.ShareProgress(share.filter(), share.completed())));
         for (SharedSubscriptionState share : unsubscribed) {
@@ -291,7 +294,7 @@ public final class DurableState {
                 all.add(new Result.ShareProgress(share.filter(), share.completed()));
             }
         }
-        return all;
+        return List.copyOf(all);
     }
 
     boolean isSubscribed(String filter) {

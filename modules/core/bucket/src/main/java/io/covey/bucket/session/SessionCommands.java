@@ -14,7 +14,6 @@ import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.model.event.ClientEvent;
 import io.covey.bucket.outbox.Outbox;
-import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.topic.EventKind;
 import io.covey.routing.Subscription;
@@ -45,7 +44,7 @@ public final class SessionCommands {
 
     public Result subscribe(Command.Subscribe subscribe, long nowMillis) {
         DurableState durable = sessions.findDurable(subscribe.clientId(), subscribe.epoch());
-        if (durable == null || durable.session().isSinkQueue()) {
+        if (durable == null || durable.session().isSinkQueue() || SessionKind.isWithheld(subscribe.clientId())) {
             return EmptyResults.FENCED;
         }
         long added = bytesAdded(durable, subscribe.subscriptions());
@@ -103,7 +102,7 @@ public final class SessionCommands {
     }
 
     private @Nullable QuotaReason checkQuota(Command.PrepareSession prepare) {
-        if (sessions.size() >= memoryAccount.limits().sessionsMax()) {
+        if (sessions.counted() >= memoryAccount.limits().sessionsMax()) {
             return QuotaReason.SESSIONS;
         }
         long added = prepare.subscriptions().stream()
@@ -268,7 +267,6 @@ public final class SessionCommands {
                     false,
                     user));
         }
-        DeliveryQueue queue = durable.queue();
         return new Result.SessionDescribed(new Result.SessionDescription(
                 session.clientId(),
                 session.epoch(),
@@ -276,13 +274,7 @@ public final class SessionCommands {
                 session.expirySeconds(),
                 session.disconnectedAtMillis(),
                 durable.subscriptions(),
-                new Result.QueueStatistics(
-                        queue.messages(),
-                        queue.bytes(),
-                        queue.oldestPublishedAtMillis(),
-                        queue.messages() - queue.waiting(),
-                        queue.droppedByLimit(),
-                        queue.droppedByExpiry()),
+                sessions.withheld().statistics(durable),
                 durable.receipts().size(),
                 session.isPrepared(),
                 user));

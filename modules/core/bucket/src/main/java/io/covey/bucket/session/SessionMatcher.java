@@ -18,7 +18,7 @@ public final class SessionMatcher {
                 };
         return inState
                 && isVisible(session, filter.clientIds())
-                && (!filter.queued() || durable != null && durable.queue().waiting() > 0)
+                && (!filter.queued() || durable != null && hasBacklog(durable))
                 && (!filter.dropped() || durable != null && durable.queue().droppedByLimit() > 0)
                 && new SessionSelection(filter.clientIds(), true, 0).matchesClientId(session.clientId());
     }
@@ -31,10 +31,15 @@ public final class SessionMatcher {
                 && selection.matchesClientId(session.clientId());
     }
 
-    /** Hides a sink's queues unless they are named, so that a cleanup of abandoned sessions does not delete them. */
+    /** Hides a sink's queues and withheld messages unless they are named, so that a cleanup of sessions spares them. */
     private static boolean isVisible(SessionState session, String clientIds) {
         return session.kind() != SessionKind.LOOPBACK
+                && SessionKind.isWithheld(session.clientId()) == SessionKind.isWithheld(clientIds)
                 && (!session.isSinkQueue() || SessionKind.of(clientIds) == SessionKind.SINK_QUEUE);
+    }
+
+    private static boolean hasBacklog(DurableState durable) {
+        return durable.queue().waiting() > 0 || durable.queue().backlog().withholding() != null;
     }
 
     private static boolean isOfflineFor(long millis, SessionState session, long nowMillis) {

@@ -157,6 +157,7 @@ public final class SessionState implements EventSubject {
                 && durable != null
                 && durable.subscriptionCount() == 0
                 && durable.queue().messages() == 0
+                && durable.queue().backlog().withholding() == null
                 && durable.receipts().size() == 0;
     }
 

@@ -52,6 +52,7 @@ public final class SessionTable {
     private final SessionStore sessions;
     private final SessionSchedule schedule;
     private final AudienceMembership membership;
+    private final WithheldQueues withheld;
 
     /** The sessions whose client ids have the kind {@link SessionKind#SINK_QUEUE}. */
     private final Set<SessionState> reserved = new LinkedHashSet<>();
@@ -67,6 +68,9 @@ public final class SessionTable {
     private long lastEpoch;
     /** The number of {@code SelfTestClient} sessions, all of which are connected. */
     private int selfTests;
+
+    /** The number of sessions of the kind {@link SessionKind#WITHHELD}. */
+    private int stores;
 
     public SessionTable(
             MemoryAccount memoryAccount,
@@ -86,6 +90,11 @@ public final class SessionTable {
         this.predecessors = new SupersededConnections(memoryAccount);
 
         this.membership = new AudienceMembership(memoryAccount, index, sessions.audiences(), sessions);
+        this.withheld = new WithheldQueues(memoryAccount, this);
+    }
+
+    public WithheldQueues withheld() {
+        return withheld;
     }
 
     public Audiences audiences() {
@@ -138,7 +147,8 @@ public final class SessionTable {
 
     /** Creates, resumes or takes over the session for a CONNECT. */
     public Result open(Command.OpenSession open, long nowMillis) {
-        SessionState present = sessions.wake(open.clientId());
+        String clientId = open.clientId();
+        SessionState present = sessions.wake(clientId);
         boolean replaces = present != null && present.belongsToOther(open, nowMillis);
         if (present != null && replaces && !(present.isVacant() && memoryAccount.hasFormat(FormatVersion.OWNERS))) {
             return new Result.BoundToOtherUser(); // before the takeover, which would disconnect the rightful user
@@ -150,11 +160,11 @@ public final class SessionTable {
         if (no != null) {
             return no;
         }
-        outbox.relistWills(open.clientId());
-        outbox.relistReturns(open.clientId());
+        outbox.relistWills(clientId);
+        outbox.relistReturns(clientId);
         ShardAddress previous = present == null ? null : present.owner();
         if (present != null && previous != null) {
-            predecessors.add(open.clientId(), previous, present.epoch());
+            predecessors.add(clientId, previous, present.epoch());
         }
         // [MQTT-3.1.2-5..6] [MQTT-3.1.4-4] [MQTT-3.1.3-2] [MQTT311-3.1.4-3]
         SessionState continued =
@@ -162,7 +172,7 @@ public final class SessionTable {
         long epoch = ++lastEpoch;
         SessionState session = continued;
         if (session == null) {
-            session = create(open.clientId(), epoch, open.expirySeconds() > 0);
+            session = create(clientId, epoch, open.expirySeconds() > 0);
             put(session);
         }
         session.connect(epoch, open, memoryAccount.limits().window(open.receiveMaximum()));
@@ -172,8 +182,12 @@ public final class SessionTable {
         }
         List<QueueEntry> entries = new ArrayList<>();
         DurableState durable = session.durable();
+        Result.WithheldState withheldState = null;
         if (durable != null) {
             DeliveryQueue queue = durable.queue();
+            if (queue.backlog().withholding() != null) {
+                withheldState = withheld.connected(durable, nowMillis);
+            }
             membership.leave(durable);
             queue.reopen();
             if (memoryAccount.lendsGroupMessages()) {
@@ -187,13 +201,14 @@ public final class SessionTable {
                 epoch,
                 session.incarnation(),
                 continued != null, // [MQTT-3.2.2-2] [MQTT-3.2.2-3]
-                predecessors.of(open.clientId()),
+                predecessors.of(clientId),
                 entries,
                 durable == null ? 1 : durable.queue().nextSequence(),
                 durable == null ? List.of() : durable.receipts().list(),
                 durable == null ? List.of() : durable.subscriptions(),
                 durable == null ? List.of() : durable.progress(),
-                durable == null ? 0 : durable.queue().parkedBelow());
+                durable == null ? 0 : durable.queue().parkedBelow(),
+                withheldState);
     }
 
     /**
@@ -245,6 +260,22 @@ public final class SessionTable {
         return Objects.requireNonNull(session.durable());
     }
 
+    /** Adds the store of a client's withheld messages. No quota applies, because the messages only move. */
+    DurableState addWithheld(String clientId, long nowMillis) {
+        String id = SessionKind.withheldFrom(clientId);
+        SessionState present = sessions.wake(id); // a client's session from before the id was reserved
+        if (present != null) {
+            endEarlierConnection(present, true, nowMillis);
+        }
+        long epoch = ++lastEpoch;
+        SessionState session = create(id, epoch, true);
+        session.restoreConnection(epoch, epoch, null, 0);
+        session.restoreEnd(null, SessionState.EXPIRY_NEVER_SECONDS, Message.NEVER, nowMillis);
+        put(session);
+        update(session);
+        return Objects.requireNonNull(session.durable());
+    }
+
     /** Returns the sessions whose client ids are reserved for sinks, oldest first. */
     public Collection<SessionState> reserved() {
         return reserved;
@@ -253,10 +284,11 @@ public final class SessionTable {
     /** Returns a rejection if a new session would exceed a quota, otherwise null. */
     private @Nullable Result checkQuota(Command.OpenSession open) {
         BucketLimits limits = memoryAccount.limits();
-        boolean small = (sessions.size() >= limits.sessionsMax() || limits.isExhausted(MemoryShare.SESSIONS))
-                && memoryAccount.isSmallTenant(open.clientId(), TenantLedger.Item.SESSIONS, sessions.size())
-                && memoryAccount.isSmallTenant(open.clientId(), TenantLedger.Item.CONNECTIONS, sessions.size());
-        QuotaReason quotaReason = FairShare.charged(sessions.size(), small) >= limits.sessionsMax()
+        int count = counted();
+        boolean small = (count >= limits.sessionsMax() || limits.isExhausted(MemoryShare.SESSIONS))
+                && memoryAccount.isSmallTenant(open.clientId(), TenantLedger.Item.SESSIONS, count)
+                && memoryAccount.isSmallTenant(open.clientId(), TenantLedger.Item.CONNECTIONS, count);
+        QuotaReason quotaReason = FairShare.charged(count, small) >= limits.sessionsMax()
                 ? QuotaReason.SESSIONS
                 : memoryAccount.checkNewSessionQuota(
                         SessionState.baseBytes(open.clientId(), open.will(), open.user()),
@@ -318,7 +350,11 @@ public final class SessionTable {
         predecessors.forget(
                 close.clientId()); // a connection reports its disconnect only after all older ones are closed
         DurableState durable = session.durable();
-        if (durable != null && close.lastSentSequence() >= 0 && !session.isMoving()) {
+
+        if (durable != null
+                && close.lastSentSequence() >= 0
+                && !session.isMoving()
+                && !WithheldQueues.mayPrecedeStored(durable)) {
             durable.queue().requeueUnsent(close.lastSentSequence());
         }
         if (close.expirySeconds() >= 0) {
@@ -456,6 +492,11 @@ public final class SessionTable {
         return sessions.size();
     }
 
+    /** Returns the number of sessions without the stores of withheld messages. */
+    public int counted() {
+        return sessions.size() - stores;
+    }
+
     public ConnectedSessions connections() {
         return connections;
     }
@@ -481,17 +522,22 @@ public final class SessionTable {
 
     private void put(SessionState session) {
         sessions.add(session);
-        countForTenant(session, 1);
-
-        if (session.kind() == SessionKind.SINK_QUEUE) {
-            reserved.add(session);
-        }
-        selfTests += session.kind() == SessionKind.LOOPBACK ? 1 : 0;
+        count(session, 1);
     }
 
-    private void countForTenant(SessionState session, int by) {
-        if (session.durable() != null) {
+    private void count(SessionState session, int by) {
+        SessionKind kind = session.kind();
+        if (kind == SessionKind.WITHHELD) {
+            stores += by;
+        } else if (session.durable() != null) {
             memoryAccount.tenants().addFor(session.clientId(), TenantLedger.Item.SESSIONS, by);
+        }
+        if (kind == SessionKind.LOOPBACK) {
+            selfTests += by;
+        } else if (kind == SessionKind.SINK_QUEUE && by > 0) {
+            reserved.add(session);
+        } else if (kind == SessionKind.SINK_QUEUE) {
+            reserved.remove(session);
         }
     }
 
@@ -508,7 +554,7 @@ public final class SessionTable {
 
     /** Like {@link #add}, for a session that {@linkplain SessionStore#startsDormant starts dormant}. */
     void addDormant(DurableState durable, Object encoded) {
-        countForTenant(durable.session(), 1);
+        count(durable.session(), 1);
         durable.session().account(memoryAccount);
         sessions.addDormant(durable, encoded);
     }
@@ -523,11 +569,15 @@ public final class SessionTable {
         }
         connections.remove(session);
         session.disconnect(nowMillis);
+        DurableState durable = session.durable();
+        if (durable != null) {
+            withheld.disconnected(durable, nowMillis);
+        }
         if (!publishWill) { // [MQTT-3.1.2-10]
             session.discardWill();
         }
         // [MQTT-4.1.0-2] [MQTT311-4.1.0-1]
-        if (session.durable() == null || session.expirySeconds() == 0) { // [MQTT-3.1.2-23]
+        if (durable == null || session.expirySeconds() == 0) { // [MQTT-3.1.2-23]
             end(session, DropReport.Cause.SESSION_CLOSED, nowMillis);
             return;
         }
@@ -574,15 +624,15 @@ public final class SessionTable {
     private void end(SessionState session, DropReport.Cause cause, long nowMillis) {
         publishWill(session, nowMillis);
         sessions.remove(session);
-        countForTenant(session, -1);
-
-        if (session.kind() == SessionKind.SINK_QUEUE) {
-            reserved.remove(session);
-        }
-        selfTests -= session.kind() == SessionKind.LOOPBACK ? 1 : 0;
+        count(session, -1);
         schedule.removeWill(session);
         DurableState durable = session.durable();
         if (durable != null) {
+            DurableState store = withheld.storeOf(durable);
+            if (store != null) {
+                end(store.session(), cause, nowMillis);
+            }
+            durable.queue().backlog().setWithholding(null);
             membership.leave(durable);
             SharedMessageReturn.returnAll(durable, outbox);
             durable.queue()

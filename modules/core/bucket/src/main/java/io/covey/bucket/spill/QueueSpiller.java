@@ -206,6 +206,10 @@ public final class QueueSpiller {
     public Result pin(MaintenanceCommand.PinQueue pin, long nowMillis) {
         DurableState durable = durable(pin.clientId());
         if (durable != null) {
+            DurableState store = sessions.withheld().storeOf(durable);
+            if (store != null) {
+                store.queue().backlog().pinUntil(nowMillis + PIN_MILLIS); // a purge includes it
+            }
             sessions.membership().leave(durable); // or each new broadcast would make the head short again
             durable.queue().backlog().pinUntil(nowMillis + PIN_MILLIS);
             PinnedHead.merge(durable.queue());

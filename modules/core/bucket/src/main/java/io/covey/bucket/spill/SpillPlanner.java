@@ -211,12 +211,12 @@ public final class SpillPlanner {
         return sessions.store().dormant().end(DormantIndex.Trait.ON_DISK) / SUMMARIZED_MAX + 1;
     }
 
-    private static Summary dormantSummary(SessionState session) {
+    private Summary dormantSummary(SessionState session) {
         SpilledQueue queue = Objects.requireNonNull(
                 Objects.requireNonNull(session.durable()).queue().backlog().spilled());
         return new Summary(
-                queue.name(),
-                session.disconnectedAtMillis(),
+                QueueName.attributed(session.clientId()),
+                receiverOfflineSince(session),
                 queue.messages(),
                 queue.queueBytes(),
                 queue.diskBytes(),
@@ -231,14 +231,22 @@ public final class SpillPlanner {
                 ? group(name).isEvictable()
                 : SessionKind.of(name.name()).isEvictable();
         return new Summary(
-                name,
-                offlineSince(queue),
+                name.group() ? name : QueueName.attributed(name.name()),
+                name.group() ? offlineSince(queue) : receiverOfflineSince(session(name)),
                 queue.messages(),
                 queue.queueBytes(),
                 queue.diskBytes(),
                 evictable,
                 queue.servesTenants(),
                 /* duplicate= */ false);
+    }
+
+    /** Ranks withheld messages like the other messages of their client. */
+    private long receiverOfflineSince(SessionState session) {
+        SessionState receiver = session.kind() == SessionKind.WITHHELD
+                ? Objects.requireNonNullElse(sessions.store().peek(SessionKind.receiverOf(session.clientId())), session)
+                : session;
+        return receiver.owner() == null ? receiver.disconnectedAtMillis() : Summary.CONNECTED;
     }
 
     /** Returns whether {@link #plan} may have work. The call is cheap. */
@@ -513,7 +521,7 @@ public final class SpillPlanner {
         if (name.group()) {
             return groups.backlog(name);
         }
-        SessionState session = sessions.store().peek(name.name());
+        SessionState session = sessions.store().peek(name.sessionId());
         DurableState durable = session == null ? null : session.durable();
         return durable == null ? null : durable.queue();
     }

@@ -141,6 +141,7 @@ class BatchCodecTest {
         bucket.format = format;
         Set<Class<?>> commands = new HashSet<>();
         Set<Class<?>> results = new HashSet<>();
+        long epoch = 0;
         for (int i = 1; i <= BATCHES; i++) {
             Command command = i % 100 == 0 ? random.nodeGone() : random.next(model, random.shard(), i);
             command = i % 101 == 0 ? new Command.ReadRoutes() : command;
@@ -169,7 +170,12 @@ class BatchCodecTest {
                             List.of(new Command.AppendToSinks.Row("$sink/a/0", random.message(i, 1))),
                             DeduplicationId.ofClient("p", 1, i, 1))
                     : command;
+            command = i == BATCHES - 9
+                    ? new Command.OpenSession("w", random.shard(), false, 60, 10, null, Command.OpenSession.IMMEDIATE)
+                    : command;
+            command = i == BATCHES - 8 ? new Command.Withhold("w", epoch, 1, new long[0], 0, 0, true, 1) : command;
             if (!(command instanceof Command.ReadRoutes)
+                    && !(command instanceof Command.Withhold)
                     && !(command instanceof Command.AppendToSinks)
                     && !(command instanceof Command.ChoosePaths)
                     && !(command instanceof Command.PrepareSession)
@@ -193,6 +199,7 @@ class BatchCodecTest {
                 assertThat(read).usingRecursiveComparison().isEqualTo(batch);
                 assertThat(readAnswer).usingRecursiveComparison().isEqualTo(applied.result());
             }
+            epoch = applied.result().results().get(0) instanceof Result.SessionOpened opened ? opened.epoch() : epoch;
             commands.add(command.getClass());
             results.add(applied.result().results().get(0).getClass());
         }

@@ -86,6 +86,7 @@ final class CommandSamples extends Samples<Command> {
                         new Command.EnqueueRetained.Item(message, QoS.EXACTLY_ONCE, false, new int[0], true))));
         add(new Command.Acknowledge("c", 301, new long[] {303, 302}, new long[] {LONG}));
         add(new Command.Fetch("c", 301, 302));
+        add(new Command.Withhold("c", 301, 304, new long[] {302, 303}, 305, 306, true, 307));
         add(new Command.ReceiveQos2("c", 301, 302));
         add(new Command.ReleaseQos2("c", 301, 302));
         add(new Command.AdvanceWatermark("c:p", 301, 302));

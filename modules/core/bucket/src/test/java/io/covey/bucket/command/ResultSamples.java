@@ -67,6 +67,12 @@ final class ResultSamples extends Samples<Result> {
                         SUBSCRIPTIONS,
                         SHARES,
                         307));
+        Result.WithheldState withheld = new Result.WithheldState(true, false, List.of("t"), true, 302);
+        add(
+                "withholds",
+                new Result.SessionOpened(
+                        301, 302, true, List.of(), List.of(), 303, List.of(), List.of(), List.of(), 0, withheld));
+        add(new Result.Withheld(List.of(301L), withheld, true, new Result.Dispatched(List.of(), 303, 304)));
         add(new Result.ConnectedElsewhere(SHARD, 301, 302));
         add(new Result.SessionPrepared(true, false));
         add(new Result.SessionClosed(true));
@@ -84,6 +90,17 @@ final class ResultSamples extends Samples<Result> {
                 "prepared",
                 new Result.SessionDescribed(
                         new Result.SessionDescription("c", 301, null, 302, 309, List.of(), queue, 308, true, null)));
+        add(
+                "withheld",
+                new Result.SessionDescribed(new Result.SessionDescription(
+                        "c",
+                        301,
+                        null,
+                        302,
+                        309,
+                        List.of(),
+                        new Result.QueueStatistics(303, 304, -1, 305, 306, 307, 310),
+                        308)));
         add(
                 "user",
                 new Result.SessionDescribed(

@@ -11,6 +11,7 @@ import io.covey.connection.transport.ClientOutput;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
+import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.Subscription;
 import java.util.List;
@@ -25,6 +26,9 @@ final class DeliveryChecks {
     private List<String> resumedFilters = List.of();
     Permissions permissions;
 
+    /** Whether the last call of {@link #mustWithhold} has found its message allowed. */
+    boolean authorized;
+
     DeliveryChecks(
             ConnectionEffects effects, ConnectionParameters parameters, ClientOutput output, Permissions permissions) {
         this.effects = effects;
@@ -33,25 +37,50 @@ final class DeliveryChecks {
         this.permissions = permissions;
     }
 
-    /** Returns why a message is not sent, as the reason of its outcome, or null. */
-    @Nullable
-    String skipReason(Delivery delivery, @Nullable LentDeliveries lent, long nowMillis) {
-        Message message = delivery.message();
-        if (message.isExpired(nowMillis)) { // [MQTT-3.3.2-5]
-            return drop(Cause.MESSAGE_EXPIRED, DropReport.lifetimeSeconds(message), message);
+    /** Returns whether a message of a persistent session's queue must wait until the ACL allows it. */
+    boolean mustWithhold(Delivery delivery, boolean dup, @Nullable LentDeliveries lent, long nowMillis) {
+        if (permissions == Permissions.ALL) {
+            return false;
         }
-        if (message.retain() && effects.isDuplicateRetained(message)) {
-            return DeliveryOutcome.RETAINED_COPY;
+        authorized = !isDenied(delivery, lent);
+        if (authorized) {
+            return false;
         }
-        return skipReasonOfResent(delivery, lent);
+        return isStorable(delivery)
+                ? dup || !delivery.message().isExpired(nowMillis)
+                : isOfGroup(delivery); // [MQTT-4.8.2-4]
     }
 
-    /** Like {@link #skipReason}, for a message that an earlier connection has sent. */
+    /** Returns whether the bucket stores this message if it is denied. */
+    boolean isStorable(Delivery delivery) {
+        // $SYS/# also matches client events, which most of its subscribers may never read.
+        return permissions.denialPolicy().withholds()
+                && effects.canWithhold()
+                && delivery.qos() != QoS.AT_MOST_ONCE
+                && !Namespace.local(delivery.message().topic()).startsWith("$SYS/");
+    }
+
+    private boolean isDenied(Delivery delivery, @Nullable LentDeliveries lent) {
+        return !permissions.mayReceive(delivery.message().topic())
+                && (lent == null || !lent.wasAuthorized(delivery.message()));
+    }
+
+    /**
+     * Returns why a message is not sent, as the reason of its outcome, or null.
+     *
+     * @param dup whether an earlier connection has sent it, so that it no longer expires [MQTT-4.3.3-7]
+     * @param allowed whether {@link #mustWithhold} has just allowed it. A rule change since then must not drop it
+     */
     @Nullable
-    String skipReasonOfResent(Delivery delivery, @Nullable LentDeliveries lent) {
-        if (permissions != Permissions.ALL
-                && !permissions.mayReceive(delivery.message().topic())
-                && (lent == null || !lent.wasAuthorized(delivery.message()))) {
+    String skipReason(Delivery delivery, boolean dup, boolean allowed, @Nullable LentDeliveries lent, long nowMillis) {
+        Message message = delivery.message();
+        if (!dup && message.isExpired(nowMillis)) { // [MQTT-3.3.2-5]
+            return drop(Cause.MESSAGE_EXPIRED, DropReport.lifetimeSeconds(message), message);
+        }
+        if (message.retain() && !dup && effects.isDuplicateRetained(message)) {
+            return DeliveryOutcome.RETAINED_COPY;
+        }
+        if (permissions != Permissions.ALL && !allowed && isDenied(delivery, lent)) {
             return drop(Cause.NOT_AUTHORIZED, 0, delivery.message());
         }
         if (!output.fits(delivery, 0)) { // [MQTT-3.1.2-24] [MQTT-3.1.2-25]
@@ -81,13 +110,11 @@ final class DeliveryChecks {
         }
     }
 
-    /** Returns whether the ACL denies a QoS 2 message that a group has transferred for an earlier connection. */
-    boolean isDeniedOfGroup(Delivery delivery, @Nullable LentDeliveries lent) {
+    /** Returns whether this is a QoS 2 message that a group has transferred for an earlier connection. */
+    private boolean isOfGroup(Delivery delivery) {
         String topic = delivery.message().topic();
         return !resumedFilters.isEmpty()
                 && delivery.qos() == QoS.EXACTLY_ONCE
-                && !permissions.mayReceive(topic)
-                && (lent == null || !lent.wasAuthorized(delivery.message()))
                 && resumedFilters.stream()
                         .filter(filter -> TopicFilters.matches(TopicFilters.plainFilter(filter), topic))
                         .map(TopicFilters::isShared)

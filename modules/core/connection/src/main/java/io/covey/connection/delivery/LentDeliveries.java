@@ -7,9 +7,7 @@ import io.covey.connection.transport.ClientOutput;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -35,11 +33,7 @@ public final class LentDeliveries {
     /** The unacknowledged messages of a persistent session, by Packet Identifier. A transient one numbers all alike. */
     private final Map<Integer, SharedDeliveryCallback> sent = new HashMap<>();
 
-    /** The QoS 2 messages of groups that a resumed session has and its client may not read now. */
-    private List<QueueEntry> withheld = List.of();
-
     private Predicate<Message> authorized = message -> false;
-    private Runnable withholding = () -> {};
     private int lastPacketId;
     private boolean reserved;
 
@@ -81,36 +75,6 @@ public final class LentDeliveries {
 
     boolean wasAuthorized(Message message) {
         return authorized.test(message);
-    }
-
-    /** Sets what runs when a message is withheld. It must arrange for later calls of {@link #sendWithheld}. */
-    public void whenWithheld(Runnable action) {
-        withholding = action;
-    }
-
-    /** A withheld message keeps its Packet Identifier, which the session needs again after a wrap-around. */
-    boolean mayWithhold() {
-        return window.span() <= PACKET_IDS / 2;
-    }
-
-    void withhold(QueueEntry entry) {
-        withheld = withheld.isEmpty() ? new ArrayList<>() : withheld;
-        withheld.add(entry);
-        withholding.run();
-    }
-
-    public boolean isWithholding() {
-        return !withheld.isEmpty();
-    }
-
-    /** Sends the withheld messages that the client may read again. They are dropped before they block the session. */
-    public void sendWithheld(long nowMillis) {
-        if (withheld.isEmpty()) {
-            return;
-        }
-        List<QueueEntry> released = new ArrayList<>();
-        withheld.removeIf(entry -> (!mayWithhold() || mayReceive(entry.message().topic())) && released.add(entry));
-        session.sendFirst(released, nowMillis);
     }
 
     private boolean mayReceive(String topic) {

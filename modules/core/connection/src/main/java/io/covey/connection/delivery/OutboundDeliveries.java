@@ -61,6 +61,9 @@ public final class OutboundDeliveries {
     /** Null until a tracked message is sent. */
     private @Nullable TrackedDeliveries tracked;
 
+    /** Null unless the ACL denies messages of a persistent session. */
+    private @Nullable WithheldDeliveries withheld;
+
     /** The source of a persistent session's messages; null for a transient session. */
     private @Nullable DeliverySequencer sequencer;
 
@@ -180,6 +183,10 @@ public final class OutboundDeliveries {
             parkedFrom = opened.nextSequence();
             parkedBelow = opened.parkedBelow();
             checks.resumed(opened);
+            Result.WithheldState state = opened.withheld();
+            if (state != null) {
+                withheld(nowMillis).resume(state, Math.max(lastSent + 1, parkedBelow));
+            }
         }
         for (int i = 0; i < entries.size(); i++) {
             QueueEntry entry = entries.get(i);
@@ -209,18 +216,45 @@ public final class OutboundDeliveries {
                 && Math.floorMod(packetId - QueueEntry.packetId(parkedFrom), OutboundWindow.PACKET_IDS) < parked();
     }
 
-    /** Sends entries that are in the window ahead of those that wait. */
-    void sendFirst(List<QueueEntry> entries, long nowMillis) {
-        for (int i = entries.size() - 1; i >= 0; i--) {
-            waitingMessages().addFirst(entries.get(i));
-        }
+    private WithheldDeliveries withheld(long nowMillis) {
+        withheld = withheld == null
+                ? new WithheldDeliveries(effects, checks, window, waitingMessages(), nowMillis)
+                : withheld;
+        return withheld;
+    }
+
+    /** Handles the result of {@link ConnectionEffects#withhold}, after its dispatched entries. */
+    public void withheld(Result.Withheld result, long nowMillis) {
+        withheld(nowMillis).confirmed(result, nowMillis);
         sendWaiting(nowMillis);
+    }
+
+    /** Returns when {@link #tick} is next due, or {@link Long#MAX_VALUE}. */
+    public long deadlineMillis() {
+        return withheld == null ? Long.MAX_VALUE : withheld.pollAtMillis();
+    }
+
+    /** Sends the withheld messages that the ACL now allows. */
+    public void tick(long nowMillis) {
+        if (withheld != null && nowMillis >= withheld.pollAtMillis()) {
+            withheld.poll();
+            sendWaiting(nowMillis);
+        }
+    }
+
+    private WithheldDeliveries.Step examine(QueueEntry first, long nowMillis) {
+        return persistent && (withheld != null || checks.mustWithhold(first.delivery(), first.dup(), lent, nowMillis))
+                ? withheld(nowMillis).examineFirst(lent, nowMillis)
+                : WithheldDeliveries.Step.SEND;
     }
 
     /** Sends the next message of a persistent session, or queues it until the window has space. */
     void next(long sequence, Delivery delivery, long nowMillis) {
         window.add(sequence);
-        boolean mustCheck = unread != null || expiryUnconfirmed;
+        boolean mustCheck = unread != null
+                || expiryUnconfirmed
+                || withheld != null
+                || checks.mustWithhold(delivery, false, lent, nowMillis);
         if (waiting() == 0 && !mustCheck && hasWindowSpace() && hasPacketId(sequence)) {
             send(sequence, delivery, false, nowMillis);
         } else {
@@ -313,7 +347,10 @@ public final class OutboundDeliveries {
 
     /** Sends a QoS 0 message, after the messages of the queue whose hints have overtaken others [message ordering]. */
     private void deliverAtMostOnce(Delivery delivery, long nowMillis) {
-        if (writable && unread == null && (sequencer == null || !sequencer.isBehind())) {
+        if (writable
+                && unread == null
+                && (withheld == null || waiting() == 0 || !hasWindowSpace())
+                && (sequencer == null || !sequencer.isBehind())) {
             sendAtMostOnce(delivery, nowMillis);
             return;
         }
@@ -375,6 +412,12 @@ public final class OutboundDeliveries {
                 && entries.size() > 0
                 && hasWindowSpace()
                 && hasPacketId(entries.first().sequence())) {
+            WithheldDeliveries.Step step = examine(entries.first(), nowMillis);
+            if (step == WithheldDeliveries.Step.WAIT) {
+                break;
+            } else if (step == WithheldDeliveries.Step.NEXT) {
+                continue;
+            }
             if (expiryUnconfirmed && !entries.first().message().isExpired(nowMillis)) {
                 // After a failover, the expired message would count as sent, and be resent after this one.
                 awaitsConfirmation = true; // [message ordering]
@@ -384,7 +427,7 @@ public final class OutboundDeliveries {
             if (unread != null && unread.mayContain(entries.first().message().topic())) {
                 sendUnread(entries.firstPosition(), nowMillis);
                 if (!writable) {
-                    return;
+                    break;
                 }
             }
             QueueEntry entry = entries.removeFirst();
@@ -394,8 +437,15 @@ public final class OutboundDeliveries {
                 send(entry.sequence(), entry.delivery(), entry.dup(), nowMillis);
             }
         }
+        if (withheld != null && !withheld.proceed(canSendNow(), lent, nowMillis)) {
+            withheld = null;
+        }
         if (unread != null) {
-            sendUnread(sequencer == null ? Long.MAX_VALUE : sequencer.nextSequence(), nowMillis);
+            long position = sequencer == null ? Long.MAX_VALUE : sequencer.nextSequence();
+            // A message that waits for the bucket's response is not overtaken [message ordering].
+            sendUnread(
+                    withheld != null && hasWindowSpace() ? Math.min(position, firstWaitingSequence()) : position,
+                    nowMillis);
         }
     }
 
@@ -414,10 +464,6 @@ public final class OutboundDeliveries {
     }
 
     private void send(long sequence, Delivery delivery, boolean dup, long nowMillis) {
-        if (checks.isDeniedOfGroup(delivery, lent) && lent().mayWithhold()) { // [MQTT-4.8.2-4]
-            lent().withhold(new QueueEntry(sequence, delivery, QueueEntry.State.HANDED, dup));
-            return;
-        }
         lastSent = Math.max(lastSent, sequence);
         if (delivery.message().isTracked()) {
             track(sequence, delivery.message());
@@ -429,8 +475,8 @@ public final class OutboundDeliveries {
             done(sequence, delivery.message().isTracked() ? DeliveryOutcome.QOS_0 : DeliveryOutcome.ACKNOWLEDGED);
             return;
         }
-        // A message that was sent before is sent again, even if it has expired since [MQTT-4.3.3-7].
-        String skipped = dup ? checks.skipReasonOfResent(delivery, lent) : skipReason(delivery, nowMillis);
+        // In a persistent session, mustWithhold has just checked this message. In any other, it is never called.
+        String skipped = checks.skipReason(delivery, dup, checks.authorized, lent, nowMillis);
         if (skipped != null) {
             expiryUnconfirmed |= persistent && delivery.message().isExpired(nowMillis);
             done(sequence, skipped);
@@ -454,7 +500,7 @@ public final class OutboundDeliveries {
 
     @Nullable
     String skipReason(Delivery delivery, long nowMillis) {
-        return checks.skipReason(delivery, lent, nowMillis);
+        return checks.skipReason(delivery, false, false, lent, nowMillis);
     }
 
     int alias(Delivery delivery) {

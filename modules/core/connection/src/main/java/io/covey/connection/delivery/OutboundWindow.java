@@ -90,9 +90,9 @@ final class OutboundWindow { // [MQTT311-4.3.2-1] [MQTT311-4.3.3-1]
         return sequence;
     }
 
-    /** Returns how many consecutive Packet Identifiers include all that are in use, except the stragglers'. */
-    int span() {
-        return (int) (end - base);
+    /** Returns the sequence after the highest that was added, or 0. */
+    long end() {
+        return end;
     }
 
     /** Returns whether all sequences from the first up to, but excluding, the second are FREE. */

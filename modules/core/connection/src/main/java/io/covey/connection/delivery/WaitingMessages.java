@@ -9,6 +9,7 @@ import io.covey.connection.spi.ConnectionEffects;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
 import java.util.ArrayDeque;
+import java.util.function.Consumer;
 
 /**
  * The messages that wait for space in a client's window. For a transient session this is its whole queue, so the queue
@@ -61,6 +62,10 @@ final class WaitingMessages {
     /** Appends an entry of a persistent session. */
     void add(QueueEntry entry) {
         entries.add(entry);
+    }
+
+    void forEach(Consumer<QueueEntry> action) {
+        entries.forEach(action);
     }
 
     void addFirst(QueueEntry entry) {

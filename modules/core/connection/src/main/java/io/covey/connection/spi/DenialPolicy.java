@@ -1,9 +1,13 @@
 package io.covey.connection.spi;
 
-/** What happens to the messages that the ACL denies. */
-public record DenialPolicy(Publish publish) {
+/**
+ * What happens to the messages that the ACL denies.
+ *
+ * @param withholds whether a persistent session keeps the QoS 1 and 2 messages that its client may not receive
+ */
+public record DenialPolicy(Publish publish, boolean withholds) {
     /** Discards no acknowledged message. */
-    public static final DenialPolicy DEFAULT = new DenialPolicy(Publish.REJECT);
+    public static final DenialPolicy DEFAULT = new DenialPolicy(Publish.REJECT, true);
 
     /** The response to a denied PUBLISH. */
     public enum Publish {

@@ -138,6 +138,16 @@ public final class IsolatedPermissions implements Permissions {
     }
 
     @Override
+    public long fingerprint() {
+        return acl.fingerprint();
+    }
+
+    @Override
+    public void reportWithheld(String topic) {
+        acl.reportWithheld(Namespace.local(topic));
+    }
+
+    @Override
     public DenialPolicy denialPolicy() {
         return acl.denialPolicy();
     }

@@ -49,10 +49,23 @@ public interface Permissions {
     boolean maySubscribe(String filter, QoS qos, boolean shared);
 
     /**
-     * Returns whether a message on this topic may be delivered to the client. A denied message is dropped, counted, and
-     * treated as acknowledged. That of a Shared Subscription stays with its group instead.
+     * Returns whether a message on this topic may be delivered to the client. A denied message is withheld or dropped,
+     * as the {@link DenialPolicy} says. That of a Shared Subscription stays with its group instead.
      */
     boolean mayReceive(String topic);
+
+    /**
+     * Returns a hash of the rules behind {@link #mayReceive}, which is never 0. For one client id, equal values mean equal
+     * results, on any node and after a restart.
+     */
+    default long fingerprint() {
+        return 1;
+    }
+
+    /** Logs that a message on this topic is withheld from the client. */
+    default void reportWithheld(String topic) {
+        // Only an ACL denies that.
+    }
 
     /**
      * Returns false if a rule denies the client a group. Its topics are authorized by {@link #maySubscribe}.

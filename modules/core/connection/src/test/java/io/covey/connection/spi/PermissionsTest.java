@@ -152,7 +152,7 @@ class PermissionsTest {
         private final DenialPolicy policy;
 
         private Changing(DenialPolicy.Publish publish) {
-            this.policy = new DenialPolicy(publish);
+            this.policy = new DenialPolicy(publish, false);
         }
 
         @Override
@@ -208,7 +208,7 @@ class PermissionsTest {
         assertThat(client.connection.view().inFlight()).isEqualTo(1);
     }
 
-    /** The bucket forgets them as if the client had acknowledged them, so that they do not hold up what follows. */
+    /** Without withholding, the bucket forgets them as if the client had acknowledged them. */
     @Test
     void queuedMessagesThatTheClientMayNotHaveAnyMoreAreComplete() {
         changing.refused.add("t1");

@@ -44,6 +44,9 @@ public enum FindingKind {
     NEEDS_RESERVE(WARNING, "Add memory or a node, or delete sessions."),
     PUBLISHES_REJECTED(CRITICAL, "Free space where another finding shows a full node or queue."),
     SILENT_CONSUMERS(WARNING, "See `covey explain`."),
+    MESSAGES_WITHHELD(
+            WARNING,
+            "`covey sessions '$withheld/*'` and the log name the clients. Correct the ACL. If it filters subscriptions on purpose, set access.denied-delivery=drop and purge those queues, before they fill the disk and block publishers."),
     MESSAGES_EVICTED(WARNING, "Delete abandoned sessions, or raise the limit that the log names for these drops."),
     MESSAGES_DROPPED(WARNING, "The node's log names the clients and the limit."),
     ZONE_HOLDS_DATA(WARNING, "Spread the nodes evenly over at least three zones."),

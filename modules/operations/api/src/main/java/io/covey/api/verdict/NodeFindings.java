@@ -73,6 +73,13 @@ final class NodeFindings {
                                             : " under-replicated partitions"))
                     .withCount(partitions));
         }
+        Long withheld = node.counts().withheldMessages();
+        if (withheld != null) {
+            found.add(finding(
+                            FindingKind.MESSAGES_WITHHELD,
+                            "stores " + withheld + " messages that the ACL denies to their subscribers")
+                    .withCount(withheld));
+        }
         Long clients = node.counts().clientsWithoutTenant();
         if (clients != null) {
             found.add(finding(

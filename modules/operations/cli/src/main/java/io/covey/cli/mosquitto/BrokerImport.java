@@ -45,6 +45,7 @@ final class BrokerImport {
             UntranslatedOptions.report(global, result);
         }
         result.set("access.refused-publish", "drop");
+        result.set("access.denied-delivery", "drop");
         result.set("mqtt.copy-per-subscription-clients", "*");
     }
 

@@ -242,7 +242,8 @@ public final class ClientCommands {
         private static String describeQueue(QueueStatus queue) {
             Double oldest = queue.oldestAgeSeconds();
             return "messages: " + queue.messages() + " (" + queue.waiting() + " waiting, " + queue.inFlight()
-                    + " in flight), bytes: " + queue.bytes()
+                    + " in flight" + (queue.withheld() == null ? "" : ", " + queue.withheld() + " withheld by the ACL")
+                    + "), bytes: " + queue.bytes()
                     + (oldest == null ? "" : ", oldest: " + oldest.longValue() + " s");
         }
 

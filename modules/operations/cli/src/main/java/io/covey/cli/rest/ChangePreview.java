@@ -197,7 +197,7 @@ public final class ChangePreview {
         }
         if (effect.droppedMessages() > 0) {
             lines.add("up to " + count(effect.droppedMessages(), "queued message") + " of "
-                    + count(effect.queues(), "session") + " would be dropped");
+                    + count(effect.queues(), "session") + " would be dropped or withheld");
         }
         effect.examples().stream()
                 .limit(EXAMPLES_MAX)

@@ -101,6 +101,7 @@ class ImportCommandTest {
                 log.file=
                 log.connections=true
                 access.refused-publish=drop
+                access.denied-delivery=drop
                 mqtt.copy-per-subscription-clients=*
                 """);
         assertThat(err.toString()).contains("line 1: pid_file: ", "line 2: persistence: ", "mosquitto.db");

@@ -121,7 +121,10 @@ final class ActionRoutes {
     /** Counts the messages that an action takes. A purge or move leaves those that a connected client is receiving. */
     private static long messagesOf(Result.SessionDescription session, ClientAction action) {
         boolean leavesSent = session.owner() != null && action.kind() != ClientAction.Kind.END;
-        return session.queue().messages() - (leavesSent ? session.queue().inFlight() : 0L);
+        long staying = action.kind() == ClientAction.Kind.MOVE ? session.queue().withheld() : 0;
+        return session.queue().messages()
+                - staying
+                - (leavesSent ? session.queue().inFlight() : 0L);
     }
 
     void actOnAll(BulkAction request, Reply<ActionResult> reply) {

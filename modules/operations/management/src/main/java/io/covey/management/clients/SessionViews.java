@@ -114,7 +114,10 @@ final class SessionViews {
                 session.queue().bytes(),
                 oldest < 0 ? null : Math.max(0, nowMillis - oldest) / 1_000.0,
                 report.waiting(),
-                live == null ? session.queue().inFlight() : live.view().inFlight());
+                live == null ? session.queue().inFlight() : live.view().inFlight(),
+                session.queue().withheld() == 0
+                        ? null
+                        : Long.valueOf(session.queue().withheld()));
     }
 
     private static Map<String, Long> drops(SessionReport report) {

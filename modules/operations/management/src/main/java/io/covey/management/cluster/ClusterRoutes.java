@@ -196,6 +196,7 @@ public final class ClusterRoutes implements Routes {
 
     private static NodeCounts counts(Meters meters) {
         long fallbacks = (long) meters.sum(Metric.TENANT_FALLBACKS);
+        long withheld = (long) meters.sum(Metric.WITHHELD_MESSAGES);
         return new NodeCounts(
                 (long) meters.sum(Metric.CONNECTIONS),
                 (long) meters.sum(Metric.SESSIONS),
@@ -207,7 +208,8 @@ public final class ClusterRoutes implements Routes {
                         + meters.sum(Metric.SUBSCRIPTIONS_TRANSIENT)),
                 (long) meters.sum(Metric.PARTITIONS_OWNED),
                 (long) meters.sum(Metric.PARTITIONS_UNDER_REPLICATED),
-                fallbacks == 0 ? null : fallbacks);
+                fallbacks == 0 ? null : fallbacks,
+                withheld == 0 ? null : withheld);
     }
 
     private static QueuesOnDisk queuesOnDisk(SpillUsage usage) {

@@ -291,6 +291,15 @@ final class Diagnosis {
         }
         long full = session.session().queue().droppedByLimit() + drops(live, DropReason.QUEUE_FULL);
         long expired = session.session().queue().droppedByExpiry() + drops(live, DropReason.EXPIRED);
+        int withheld = session.session().queue().withheld();
+        if (withheld > 0 && facts.topic == null) { // with a topic, the ACL is checked for it
+            add(
+                    Finding.WITHHELD,
+                    "waiting",
+                    Integer.toString(withheld),
+                    "queue",
+                    SessionKind.withheldFrom(facts.client));
+        }
         addDrops(Finding.QUEUE_FULL, full);
         addDrops(Finding.EXPIRED, expired);
         addDrops(Finding.TOO_LARGE, drops(live, DropReason.TOO_LARGE));

@@ -209,6 +209,10 @@ public enum Finding {
             "{dropped} messages for {client} expired before they could be sent.",
             "Raise the Message Expiry Interval, mqtt.message-expiry.max or bridges.NAME.queue-expiry (the log names"
                     + " the one that applied), or make the client connect more often."),
+    WITHHELD(
+            Result.PROBLEM,
+            "{waiting} messages for {client} are withheld, because the ACL denies it their topics.",
+            "Allow the topics in the ACL, or narrow the subscription and purge the queue {queue}."),
     GROUP_DENIED(
             Result.PROBLEM,
             "The ACL denies {client} some topics of {filter}. Their QoS 1 and 2 messages go to other"

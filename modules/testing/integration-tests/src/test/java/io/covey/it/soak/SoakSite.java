@@ -123,6 +123,7 @@ final class SoakSite {
         settings.addAll(SoakWorkload.bridgeSettings(remotePort()));
         // With an empty password file, only stored users can connect.
         settings.add("auth.password-file=" + Files.createTempFile(directory, "passwords", ""));
+        settings.add("access.denied-delivery=drop"); // the ledger checks that such drops are reported
         settings.add("cluster.backup-count=" + options.backups);
         settings.addAll(options.hasDefaultStallTimeout() ? List.of(SoakGroup.NAMES) : SoakGroup.SETTINGS);
         if (options.distribution == null) {

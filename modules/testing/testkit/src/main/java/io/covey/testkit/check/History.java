@@ -127,6 +127,8 @@ public final class History {
     /** When each client lost its read right. */
     private final Map<String, Long> revoked = new HashMap<>();
 
+    private final TopicAcl acl = new TopicAcl();
+
     private long deliveries;
     private long restoredMicros = -1;
 
@@ -251,6 +253,11 @@ public final class History {
         } else {
             revoked.putIfAbsent(client, events.nowMicros());
         }
+    }
+
+    /** Returns the changing ACL of the ordinary subscribers. */
+    public TopicAcl acl() {
+        return acl;
     }
 
     public boolean mayRead(String client) {

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Checks the messages of one subscription in one client session. From SUBACK [routes active before SUBACK] until
  * UNSUBSCRIBE, no acknowledged message may be lost [durable before ack]. A QoS 2 message arrives once [exactly once].
  * Messages of one publisher and topic arrive in order [message ordering]. No new message arrives after UNSUBACK.
+ * A message that the {@link TopicAcl} denies must not arrive, must not delay the others, and is owed once it is allowed.
  *
  * <p>A transient session may lose messages when its connection closes. Before that, a message may be missing only if
  * the node that acknowledged it died before it could resend it. A full queue is no excuse [no silent gap].
@@ -192,6 +193,9 @@ public final class SubscriptionChecker {
         if (!matches(key.topic())) {
             throw new InvariantViolated(client + " has no subscription for " + key);
         }
+        if (message.firstSentMicros > history.acl().deniedSinceMicros(client, key.topic())) {
+            throw new InvariantViolated(client + " received a message that the ACL denies: " + key);
+        }
         if (groupChecker != null) {
             checkStillOn(message);
             groupChecker.received(this, message, deliveryQos);
@@ -267,7 +271,7 @@ public final class SubscriptionChecker {
             arrived++;
         }
         for (Published message : acknowledged.subList(arrived, acknowledged.size())) {
-            if (mayBeMissing(message) && isOwed(message)) {
+            if (mayBeMissing(message) && isOwed(message) && history.acl().allows(client, message.key.topic())) {
                 missing.add(Missing.of(client, persistent, message.key));
             }
         }

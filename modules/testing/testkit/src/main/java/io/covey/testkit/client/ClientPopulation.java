@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,27 @@ public final class ClientPopulation {
             all.add(new SimulatedEventReader(
                     world, "presence", "$SYS/brokers/+/clients/+/+", SessionOptions.TRANSIENT));
         }
+    }
+
+    /**
+     * Makes the ACL deny and allow topics to the persistent subscribers throughout the run. It has its own random numbers,
+     * so that the other events of a seed keep theirs.
+     */
+    public void changeAcl(long seed) {
+        SplittableRandom random = new SplittableRandom(seed * 31 + 126);
+        for (String client : List.of("sub0", "sub1", "sub2", "sub3", "toggle0", "toggle1")) {
+            world.history().acl().add(client);
+            changeAclSometimes(client, random);
+        }
+    }
+
+    private void changeAclSometimes(String client, SplittableRandom random) {
+        events.after(random.nextLong(random.nextBoolean() ? 100_000 : 8_000_000), () -> {
+            if (!calm) {
+                world.history().acl().toggle(client, TOPICS[random.nextInt(TOPICS.length)], events.nowMicros());
+                changeAclSometimes(client, random);
+            }
+        });
     }
 
     /** Adds groups of workers and their publishers. */

@@ -8,7 +8,7 @@ import io.covey.protocol.topic.Namespace;
 import io.covey.testkit.check.History;
 import io.covey.testkit.client.SimulatedTenants;
 
-/** Allows everything, except that a client receives nothing while the run has revoked its read right. */
+/** Allows everything, except that a client does not receive what the run has revoked: all topics, or some. */
 record RevocablePermissions(History history, String clientId, boolean hasGroupRule) implements Permissions {
     @Override
     public boolean mayPublish(String topic, QoS qos, boolean retain) {
@@ -22,7 +22,12 @@ record RevocablePermissions(History history, String clientId, boolean hasGroupRu
 
     @Override
     public boolean mayReceive(String topic) {
-        return history.mayRead(clientId);
+        return history.mayRead(clientId) && history.acl().allows(clientId, topic);
+    }
+
+    @Override
+    public long fingerprint() {
+        return history.acl().fingerprint(clientId);
     }
 
     /** Without a rule, each SUBSCRIBE checks the group's owner first. All simulated clients are the same user. */
@@ -32,7 +37,7 @@ record RevocablePermissions(History history, String clientId, boolean hasGroupRu
     }
 
     /**
-     * Returns a client's permissions. Only group members get an ACL, so that the path without one is covered too.
+     * Returns a client's permissions. Only some clients get an ACL, so that the path without one is covered too.
      *
      * @param isUpgraded whether groups from before their owners exist, whose new workers need a rule as an upgrade step
      */
@@ -45,6 +50,8 @@ record RevocablePermissions(History history, String clientId, boolean hasGroupRu
                             ? Namespace.ALL
                             : Namespace.of(connect.userName()));
         }
-        return history.isGroupMember(clientId) ? new RevocablePermissions(history, clientId, isUpgraded) : ALL;
+        return history.isGroupMember(clientId) || history.acl().appliesTo(clientId)
+                ? new RevocablePermissions(history, clientId, isUpgraded)
+                : ALL;
     }
 }

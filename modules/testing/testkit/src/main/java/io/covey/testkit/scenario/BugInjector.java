@@ -412,7 +412,8 @@ public final class BugInjector {
                 opened.received(),
                 opened.subscriptions(),
                 opened.shares(),
-                opened.parkedBelow());
+                opened.parkedBelow(),
+                opened.withheld());
     }
 
     public void applied(Batch batch, BatchResult result) {

@@ -52,6 +52,7 @@ function Queue({client}) {
   const drops = Object.entries(client.drops).filter(([, count]) => count > 0);
   return html`<${Card} title=${t('common.queue')}>
     <p>${client.queue.messages === 0 ? t('client.queueEmpty') : t('client.messagesFlight', {n: client.queue.messages, size: bytes(client.queue.bytes), sent: client.queue.inFlight})}
+      ${client.queue.withheld > 0 && html` ${t('client.messagesWithheld', {n: client.queue.withheld})}`}
       ${client.queue.oldestAgeSeconds !== null && html` ${t('client.oldestBeenQueued', {time: duration(client.queue.oldestAgeSeconds)})}`}</p>
     ${drops.length > 0 && html`<${Notice} kind="warning" title=${t('client.messagesDroppedClient')}>
       ${drops.map(([reason, count]) => html`<div>${number(count)}: ${localized('drop', reason, reason.replaceAll('_', ' '))}</div>`)}<//>`}
