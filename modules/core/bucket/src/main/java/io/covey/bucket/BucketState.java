@@ -138,7 +138,7 @@ public final class BucketState {
         eviction = new QueueEviction(sessions, groups);
         formerEviction = new Format14Eviction(memoryAccount, sessions, groups, eviction);
         memoryAccount.setEviction(formerEviction::free);
-        probe = new QueueProbe(memoryAccount, index, groups);
+        probe = new QueueProbe(memoryAccount, index, sessions, groups);
         maintenance = new SessionMaintenance(memoryAccount, sessions, eviction);
         queries = new OperatorQueries(sessions);
         moves = new QueueMoves(memoryAccount, spillIndex, sessions, outbox, appendOrigins);

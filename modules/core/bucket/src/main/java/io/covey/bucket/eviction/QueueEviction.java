@@ -55,7 +55,7 @@ public final class QueueEviction {
             } else if (name.isBroadcastLog()) {
                 evicted += counted(List.of(name.name()), fromLogs(name, bytes, cause, limit));
             } else {
-                evicted += fromSession(name.name(), bytes, cause, limit);
+                evicted += fromSession(name.sessionId(), bytes, cause, limit);
             }
         }
         return new Result.MessagesDropped((int) Math.min(Integer.MAX_VALUE, evicted));

@@ -10,8 +10,10 @@ import io.covey.bucket.group.GroupTable;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.queue.DeliveryQueue;
+import io.covey.bucket.queue.Withholding;
 import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionState;
+import io.covey.bucket.session.SessionTable;
 import io.covey.bucket.session.Subscriber;
 import io.covey.bucket.session.SubscriptionIndex;
 import io.covey.bucket.share.Activity;
@@ -32,9 +34,11 @@ public final class QueueProbe {
 
     private final MemoryAccount memoryAccount;
     private final SubscriptionIndex index;
+    private final SessionTable sessions;
     private final GroupTable groups;
 
-    public QueueProbe(MemoryAccount memoryAccount, SubscriptionIndex index, GroupTable groups) {
+    public QueueProbe(MemoryAccount memoryAccount, SubscriptionIndex index, SessionTable sessions, GroupTable groups) {
+        this.sessions = sessions;
         this.memoryAccount = memoryAccount;
         this.index = index;
         this.groups = groups;
@@ -42,13 +46,13 @@ public final class QueueProbe {
 
     /** Returns only those of the matching queues that would block the publish first. */
     public Result measure(SpaceCommand.MeasureReceivers query, long nowMillis) {
-        List<QueueSize> sessions = Stream.concat(
+        List<QueueSize> matched = Stream.concat(
                         index.match(query.topic(), query.qos(), query.publisher()).stream(),
                         index.separate().stream().map(Subscriber::session))
-                .map(session -> sizeOf(session, nowMillis))
+                .map(session -> sizeOf(session, query.topic(), nowMillis))
                 .toList();
-        List<QueueSize> found = largestBy(size -> Map.entry(size.tenant(), size.activity()), sessions.stream());
-        sessions.stream()
+        List<QueueSize> found = largestBy(size -> Map.entry(size.tenant(), size.activity()), matched.stream());
+        matched.stream()
                 .min(Comparator.comparingLong(QueueSize::freeBytes))
                 .filter(fullest -> !found.contains(fullest))
                 .ifPresent(found::add);
@@ -68,16 +72,28 @@ public final class QueueProbe {
         return new ArrayList<>(largest.values());
     }
 
-    private QueueSize sizeOf(DurableState durable, long nowMillis) {
+    private QueueSize sizeOf(DurableState durable, String topic, long nowMillis) {
         SessionState session = durable.session();
         DeliveryQueue queue = durable.queue();
-        return new QueueSize(
+        QueueSize own = new QueueSize(
                 new QueueName(durable.clientId(), false),
                 session.owner() == null
                         ? Activity.ofOffline(session.disconnectedAtMillis(), nowMillis)
                         : Activity.CONNECTED,
                 queue.ownWaitingBytes(),
                 queue.freeBytes(memoryAccount.limits()));
+        // Withheld messages must not block the topics that the ACL allows, if the bucket knows which those are.
+        Withholding withholding = queue.backlog().withholding();
+        DeliveryQueue store = withholding != null && withholding.mayDeny(topic)
+                ? sessions.withheld().peek(durable)
+                : null;
+        return withholding == null || store == null
+                ? own
+                : own.plus(new QueueSize(
+                        own.queue(),
+                        own.activity(),
+                        store.ownWaitingBytes(),
+                        withholding.denies(topic) ? store.freeBytes(memoryAccount.limits()) : QueueSize.NEVER_REJECTS));
     }
 
     private static QueueSize sizeOf(Audience audience) {

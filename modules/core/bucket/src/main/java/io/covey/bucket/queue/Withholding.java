@@ -81,6 +81,11 @@ public final class Withholding {
         return topics.contains(topic);
     }
 
+    /** Like {@link #denies}, but true for all topics if too many are withheld to record them. */
+    public boolean mayDeny(String topic) {
+        return !allTopics || denies(topic);
+    }
+
     /** Returns the state for the connection. */
     public WithheldState describe(boolean stored) {
         return new WithheldState(stored, paused, topics, allTopics, deniedBy);

@@ -6,6 +6,7 @@ import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QueueOverflow;
+import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.queue.SpillableQueue;
 import io.covey.bucket.session.DormantIndex;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -33,6 +35,7 @@ public final class QueueInventory {
     private final SessionTable sessions;
     private final GroupTable groups;
     private final LogEvictionPlanner logs;
+    private final ToLongFunction<SessionState> offlineSince;
 
     /**
      * How much of its own limit a queue uses.
@@ -45,7 +48,12 @@ public final class QueueInventory {
         }
     }
 
-    QueueInventory(SessionTable sessions, GroupTable groups, LogEvictionPlanner logs) {
+    QueueInventory(
+            SessionTable sessions,
+            GroupTable groups,
+            LogEvictionPlanner logs,
+            ToLongFunction<SessionState> offlineSince) {
+        this.offlineSince = offlineSince;
         this.sessions = sessions;
         this.groups = groups;
         this.logs = logs;
@@ -66,26 +74,27 @@ public final class QueueInventory {
                 : Stream.of(
                                 store.decoded()
                                         .filter(session -> session.durable() != null)
-                                        .map(QueueInventory::summary),
+                                        .map(this::summary),
                                 dormant,
-                                groups.backlogs().stream().map(QueueInventory::summary),
+                                groups.backlogs().stream().map(this::summary),
                                 logs.summariesInMemory())
                         .flatMap(Function.identity());
         return all.filter(summary -> summary.queueBytes() > 0).toList();
     }
 
-    private static Summary summary(SessionState session) {
+    private Summary summary(SessionState session) {
         DeliveryQueue queue = Objects.requireNonNull(session.durable()).queue();
-        boolean offline = session.owner() == null;
+        long offlineSinceMillis = offlineSince.applyAsLong(session);
+        boolean offline = offlineSinceMillis != Summary.CONNECTED;
         return summary(
-                new QueueName(session.clientId(), false),
-                offline ? session.disconnectedAtMillis() : Summary.CONNECTED,
+                QueueName.attributed(session.clientId()),
+                offlineSinceMillis,
                 queue,
                 queue.ownWaitingBytes(),
                 offline && session.kind().isEvictable());
     }
 
-    private static Summary summary(GroupBacklog group) {
+    private Summary summary(GroupBacklog group) {
         boolean offline = group.owner().isOffline();
         return summary(
                 group.name(),
@@ -133,7 +142,7 @@ public final class QueueInventory {
         return Stream.concat(store.decoded(), dormant)
                 .filter(session -> isLimited(session, limits))
                 .map(session -> fill(
-                        new QueueName(session.clientId(), false),
+                        new QueueName(SessionKind.receiverOf(session.clientId()), false),
                         Objects.requireNonNull(session.durable()).queue(),
                         limits));
     }

@@ -172,7 +172,7 @@ public final class SpillPlanner {
             LongSupplier writer) {
         this.writer = writer;
         this.logs = new LogEvictionPlanner(sessions);
-        this.inventory = new QueueInventory(sessions, groups, logs);
+        this.inventory = new QueueInventory(sessions, groups, logs, this::receiverOfflineSince);
         this.broadcasts = new BroadcastPlanner(memoryAccount, sessions, timeMillis);
         this.memoryAccount = memoryAccount;
         this.index = index;
