@@ -541,7 +541,7 @@ public enum Metric {
             Kind.COUNTER,
             "mqtt_publishes_refused_total",
             "rejected publishes; MQTT 5 publishers get a reason code, MQTT 3 publishers get no" + " acknowledgement",
-            "`storage_full`: free disk space, or raise `storage.max-size`."
+            "`share_full`, `queue_full`: `covey status` names the queue. `storage_full`: free disk space."
                     + " `bucket_full`, `node_full`: subscribers are offline or too"
                     + " slow. `publish_rate`: a client exceeds the `mqtt.client.*` rate limits, with `too-fast: refuse`.",
             "reason"),
@@ -1005,7 +1005,7 @@ public enum Metric {
             Kind.GAUGE,
             "covey_spill_bytes",
             "size of the queued messages on this node's disk, including backups",
-            "At the limit, messages are evicted or rejected. `covey sessions --order queue` lists the largest queues."),
+            "From 75 % of it, the largest queues block their topics. `covey sessions --order queue` lists the largest queues."),
     SPILL_LIMIT_BYTES(Kind.GAUGE, "covey_spill_limit_bytes", "the effective storage.max-size", ""),
     SPILL_WARNING_BYTES(
             Kind.GAUGE,

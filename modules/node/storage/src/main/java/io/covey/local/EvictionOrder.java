@@ -1,6 +1,7 @@
 package io.covey.local;
 
 import io.covey.bucket.chunk.RunSize;
+import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.spill.SpillPlanner.Summary;
 import io.covey.bucket.tenant.FairShare;
@@ -11,6 +12,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -25,11 +27,15 @@ final class EvictionOrder {
     /** The most queues that are evicted from before the use is measured again. */
     private static final int VICTIMS_MAX = 2_000;
 
+    /** More sessions with the same filter form an audience, whose log is one queue. */
+    private static final int SHARERS_MAX = 2 * BucketLimits.AUDIENCE_MIN;
+
     private static final Comparator<Queue> LONGEST_OFFLINE = Comparator.comparingLong(
                     (Queue queue) -> queue.summary.offlineSinceMillis())
             .thenComparingLong(queue -> -queue.summary.queueBytes());
 
     private final long bytesMax;
+    private final long targetBytes;
 
     /** * A queue with messages on this node's disk, or in its memory if it cannot spill.
      *
@@ -84,7 +90,12 @@ final class EvictionOrder {
     }
 
     EvictionOrder(long bytesMax) {
+        this(bytesMax, EVICT_TO_PERCENT);
+    }
+
+    EvictionOrder(long bytesMax, int targetPercent) {
         this.bytesMax = bytesMax;
+        this.targetBytes = bytesMax / 100 * targetPercent;
     }
 
     /** Returns the sessions and groups with the largest queues. */
@@ -122,9 +133,24 @@ final class EvictionOrder {
         return kept;
     }
 
+    /** Returns the queues of a partition that follow its victims within their tenants, and may share their messages. */
+    static List<QueueName> sharers(List<Victim> victims, List<Queue> all) {
+        Set<QueueName> selected = victims.stream().map(Victim::queue).collect(Collectors.toSet());
+        Set<String> tenants =
+                selected.stream().map(name -> Namespace.tenantOf(name.name())).collect(Collectors.toSet());
+        return all.stream()
+                .filter(queue -> queue.partition == victims.get(0).partition && queue.isEvictable())
+                .filter(queue -> !selected.contains(queue.summary.queue()) && tenants.contains(queue.tenant()))
+                .sorted(LONGEST_OFFLINE)
+                .map(queue -> queue.summary.queue())
+                .distinct()
+                .limit(SHARERS_MAX)
+                .toList();
+    }
+
     /** Returns whether eviction must continue. */
     boolean isAboveTarget(long bytes) {
-        return bytes > bytesMax / 100 * EVICT_TO_PERCENT;
+        return bytes > targetBytes;
     }
 
     /**
@@ -138,7 +164,7 @@ final class EvictionOrder {
         // Sinks and dead letters have budgets of their own, which are below the limit.
         List<Queue> queues =
                 withoutShared(all.stream().filter(Queue::isEvictable).toList());
-        long excess = Math.min(allowedBytes, bytes - bytesMax / 100 * EVICT_TO_PERCENT);
+        long excess = Math.min(allowedBytes, bytes - targetBytes);
         // The queues without a tenant together count as one tenant.
         Collection<List<Queue>> tenants = queues.stream()
                 .collect(Collectors.groupingBy(Queue::tenant, TreeMap::new, Collectors.toList()))

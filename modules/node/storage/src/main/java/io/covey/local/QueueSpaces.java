@@ -25,6 +25,8 @@ final class QueueSpaces {
     /** Memory has no slack for the messages that arrive during an eviction, so that starts below the limit. */
     private static final int MEMORY_EVICTION_PERCENT = 90;
 
+    private static final int MEMORY_ALMOST_FULL_PERCENT = 95;
+
     private final List<SpilledPartition> partitions;
     private final DiskLimit disk;
     private final BucketMemoryTracker load;
@@ -109,6 +111,15 @@ final class QueueSpaces {
         BitSet selected = new BitSet();
         IntStream.range(0, partitions.size()).filter(wanted).forEach(selected::set);
         return selected;
+    }
+
+    /** Returns whether an eviction from memory is well overdue, for the node or for this partition. */
+    boolean isMemoryAlmostFull(int partition) {
+        return isAlmostFull(load.messagesOfNode()) || isAlmostFull(load.messagesOf(partition));
+    }
+
+    private static boolean isAlmostFull(MessageMemory messages) {
+        return messages.bytes() > messages.bytesMax() / 100 * MEMORY_ALMOST_FULL_PERCENT;
     }
 
     /** Returns whether this limit evicts messages instead of rejecting publishes. */

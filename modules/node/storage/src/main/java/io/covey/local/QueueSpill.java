@@ -229,9 +229,13 @@ public final class QueueSpill implements AutoCloseable {
 
     /**
      * Returns whether an owner must reject this batch for a retry, because too many messages wait for the disk to
-     * catch up. That slows publishers down instead of rejecting their messages.
+     * catch up, or for
+     * an eviction from memory. That slows publishers down instead of rejecting their messages.
      */
     public boolean mustPostpone(int partition, Bucket bucket, Batch batch) {
+        if (load.mayEvict() && !isActive()) {
+            return awaitsEviction(partition, batch);
+        }
         boolean isShort = load.isShort(partition)
                 || policy.exceedsVolumeShare()
                 || bucket.spilled().spillableBytes() > load.account().limit() / SPILL_DIVISOR;
@@ -245,6 +249,17 @@ public final class QueueSpill implements AutoCloseable {
             store.prepare();
         }
         return isBusy() && batch.hasAppend();
+    }
+
+    private boolean awaitsEviction(int partition, Batch batch) {
+        if (!batch.hasAppend() || !spaces.isMemoryAlmostFull(partition) || !maintenance.isSelectingVictims()) {
+            return false;
+        }
+        watch();
+        if (overBudget.availablePermits() == 0) {
+            overBudget.release();
+        }
+        return true;
     }
 
     /** Returns whether a backup may confirm a batch that it has applied. If not, its sender retries and slows down. */

@@ -7,6 +7,7 @@ import io.covey.bucket.share.BlockForecast;
 import io.covey.bucket.share.Shortage;
 import io.covey.bucket.share.SpaceUse;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -34,6 +35,9 @@ final class SpillMaintenance {
     /** The least growth that starts a round early, as a fraction of a limit. */
     private static final int STEP_DIVISOR = 256;
 
+    /** Each eviction from memory pauses the publishers, so it frees more than one from disk. */
+    private static final int MEMORY_EVICT_TO_PERCENT = 80;
+
     private static final Logger LOG = LoggerFactory.getLogger(SpillMaintenance.class);
 
     private final SpillHost host;
@@ -59,6 +63,7 @@ final class SpillMaintenance {
     private volatile long dueAtBytes = Long.MAX_VALUE;
     private volatile long sessionBytes;
     private volatile boolean nothingToEvict;
+    private volatile boolean submitted;
     private boolean evicting;
 
     SpillMaintenance(
@@ -105,6 +110,14 @@ final class SpillMaintenance {
     /** Returns whether the last round has left a limit exceeded, although it may evict. Thread-safe. */
     boolean hasNothingToEvict() {
         return nothingToEvict;
+    }
+
+    /**
+     * Returns whether publishes should wait until victims are selected. They cannot wait for the eviction itself, which
+     * follows them in their lanes. Thread-safe.
+     */
+    boolean isSelectingVictims() {
+        return !nothingToEvict && !submitted;
     }
 
     /** Returns how much of a nearly full disk limit the queues that are not sinks take, or 0. Thread-safe. */
@@ -197,7 +210,8 @@ final class SpillMaintenance {
     private boolean evictExcess() throws InterruptedException {
         long begun = System.nanoTime();
         boolean progressed = false;
-        evicting = load.mayEvict() && (evicting || isAnyExceeded());
+        boolean exceeded = isAnyExceeded();
+        evicting = load.mayEvict() && (evicting || exceeded);
         while (evicting && System.nanoTime() - begun < EVICTION_NANOS_MAX) {
             long allowed = allowance.bytes(backlogBytes(), System.nanoTime());
             evicting = false;
@@ -209,7 +223,7 @@ final class SpillMaintenance {
             }
             progressed |= evicting;
         }
-        nothingToEvict = !progressed && isAnyExceeded();
+        nothingToEvict = exceeded && !progressed;
         return evicting;
     }
 
@@ -226,7 +240,9 @@ final class SpillMaintenance {
     }
 
     private static EvictionOrder orderFor(SpaceUse space) {
-        return new EvictionOrder(QueueSpaces.evictionBytes(space));
+        return space.limit().equals(QueueSpaces.DISK_LIMIT)
+                ? new EvictionOrder(space.bytesMax())
+                : new EvictionOrder(space.bytesMax(), MEMORY_EVICT_TO_PERCENT);
     }
 
     /** The replicas of a missing node also take memory, which pushes that much of this node's own share to disk. */
@@ -305,19 +321,27 @@ final class SpillMaintenance {
         // All partitions evict concurrently, because each command may wait behind publishes in its lane.
         Map<Integer, CompletableFuture<Boolean>> pending = new TreeMap<>();
         for (Map.Entry<Integer, List<EvictionOrder.Victim>> entry : victims.entrySet()) {
-            pending.put(entry.getKey(), execute(entry.getKey(), entry.getValue(), space));
+            pending.put(entry.getKey(), execute(entry.getKey(), entry.getValue(), space, queues));
         }
-        boolean evicted = false;
-        for (Map.Entry<Integer, CompletableFuture<Boolean>> entry : pending.entrySet()) {
-            if (Boolean.TRUE.equals(QueueScanner.await(entry.getValue()))) {
-                evicted = true;
-                review(entry.getKey());
+        List<Integer> evicted = new ArrayList<>();
+        submitted = true;
+        try {
+            for (Map.Entry<Integer, CompletableFuture<Boolean>> entry : pending.entrySet()) {
+                if (Boolean.TRUE.equals(QueueScanner.await(entry.getValue()))) {
+                    evicted.add(entry.getKey());
+                }
             }
+        } finally {
+            submitted = false;
         }
-        return evicted;
+        for (int partition : evicted) {
+            review(partition);
+        }
+        return !evicted.isEmpty();
     }
 
-    private CompletableFuture<Boolean> execute(int partition, List<EvictionOrder.Victim> victims, SpaceUse space)
+    private CompletableFuture<Boolean> execute(
+            int partition, List<EvictionOrder.Victim> victims, SpaceUse space, List<EvictionOrder.Queue> queues)
             throws InterruptedException {
         if (space.limit().equals(QueueSpaces.DISK_LIMIT)) {
             List<QueueRead> reads = scanner.ofBucket(partition, List.of(), bucket -> plan(bucket, victims));
@@ -329,6 +353,7 @@ final class SpillMaintenance {
                         victims.stream()
                                 .map(victim -> new SpaceCommand.EvictQueues.Victim(victim.queue(), victim.queueBytes()))
                                 .toList(),
+                        EvictionOrder.sharers(victims, queues),
                         space.limit().equals(QueueSpaces.BUCKET_LIMIT) ? load.bucketBytesMax() : 0));
     }
 

@@ -367,7 +367,7 @@ class QueueSpillTest {
                 SpillSettings.builder().maintenanceMillis(MAINTENANCE_MILLIS).build();
         SpillingNode over = start(inMemory, bytes / 135 * 100, true);
         for (Command append : SpillingNode.appends("a", 1_000)) {
-            over.attempt(0, over.batch(0, List.of(append)));
+            over.retry(0, over.batch(0, List.of(append)));
         }
         pause(over);
         assertThat(over.load.pressure(0)).isEqualTo(MemoryPressure.SESSIONS);
@@ -398,7 +398,7 @@ class QueueSpillTest {
         pause(node);
 
         int evicted = (int) node.dropped("abandoned", DropReport.Cause.EVICTED_FOR_NODE);
-        assertThat(evicted).isBetween(100, 400);
+        assertThat(evicted).isBetween(100, 500);
         assertThat(node.drain(1, "abandoned", 649)).isEqualTo(numbers(evicted, 650));
         assertThat(node.drain(0, "recent", 649)).hasSize(650);
         assertThat(node.drain(0, "latest", 399)).hasSize(400);

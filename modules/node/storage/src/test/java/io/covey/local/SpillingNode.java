@@ -189,14 +189,19 @@ final class SpillingNode implements AutoCloseable {
         return GatewayResponse.of(gateway, loop, partition, batch);
     }
 
-    /** Retries a batch until it is confirmed, as a lane does. Asserts that none of its messages is rejected. */
-    List<Result> confirm(int partition, Batch batch) {
+    /** Retries a batch until it is confirmed, as a lane does. */
+    List<Result> retry(int partition, Batch batch) {
         GatewayResponse response = attempt(partition, batch);
         if (response instanceof GatewayResponse.Unknown) {
             response = polling()
                     .until(() -> attempt(partition, batch), next -> !(next instanceof GatewayResponse.Unknown));
         }
-        List<Result> results = ((GatewayResponse.Confirmed) response).result().results();
+        return ((GatewayResponse.Confirmed) response).result().results();
+    }
+
+    /** Like {@link #retry}, and asserts that none of the batch's messages is rejected. */
+    List<Result> confirm(int partition, Batch batch) {
+        List<Result> results = retry(partition, batch);
         assertThat(results)
                 .as("[spill before rejecting]")
                 .noneMatch(result -> result instanceof Result.Appended appended && appended.refused() != null);
