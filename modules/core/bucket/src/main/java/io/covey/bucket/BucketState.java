@@ -135,7 +135,7 @@ public final class BucketState {
         queues = new MessageQueues(memoryAccount, spillIndex, index, sessions, appendOrigins, groups);
         connections = new SessionCommands(memoryAccount, index, sessions, outbox);
         retained = new RetainedStore(memoryAccount, retainOrigins, index.routes());
-        eviction = new QueueEviction(memoryAccount, sessions, groups);
+        eviction = new QueueEviction(sessions, groups);
         formerEviction = new Format14Eviction(memoryAccount, sessions, groups, eviction);
         memoryAccount.setEviction(formerEviction::free);
         probe = new QueueProbe(memoryAccount, index, sessions, groups);

@@ -1,7 +1,6 @@
 package io.covey.local;
 
 import io.covey.bucket.chunk.RunSize;
-import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.spill.SpillPlanner.Summary;
 import io.covey.bucket.tenant.FairShare;
@@ -12,7 +11,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -26,9 +24,6 @@ final class EvictionOrder {
 
     /** The most queues that are evicted from before the use is measured again. */
     private static final int VICTIMS_MAX = 2_000;
-
-    /** More sessions with the same filter form an audience, whose log is one queue. */
-    private static final int SHARERS_MAX = 2 * BucketLimits.AUDIENCE_MIN;
 
     private static final Comparator<Queue> LONGEST_OFFLINE = Comparator.comparingLong(
                     (Queue queue) -> queue.summary.offlineSinceMillis())
@@ -133,19 +128,8 @@ final class EvictionOrder {
         return kept;
     }
 
-    /** Returns the queues of a partition that follow its victims within their tenants, and may share their messages. */
-    static List<QueueName> sharers(List<Victim> victims, List<Queue> all) {
-        Set<QueueName> selected = victims.stream().map(Victim::queue).collect(Collectors.toSet());
-        Set<String> tenants =
-                selected.stream().map(name -> Namespace.tenantOf(name.name())).collect(Collectors.toSet());
-        return all.stream()
-                .filter(queue -> queue.partition == victims.get(0).partition && queue.isEvictable())
-                .filter(queue -> !selected.contains(queue.summary.queue()) && tenants.contains(queue.tenant()))
-                .sorted(LONGEST_OFFLINE)
-                .map(queue -> queue.summary.queue())
-                .distinct()
-                .limit(SHARERS_MAX)
-                .toList();
+    long excessBytes(long bytes) {
+        return bytes - targetBytes;
     }
 
     /** Returns whether eviction must continue. */
@@ -164,7 +148,7 @@ final class EvictionOrder {
         // Sinks and dead letters have budgets of their own, which are below the limit.
         List<Queue> queues =
                 withoutShared(all.stream().filter(Queue::isEvictable).toList());
-        long excess = Math.min(allowedBytes, bytes - targetBytes);
+        long excess = Math.min(allowedBytes, excessBytes(bytes));
         // The queues without a tenant together count as one tenant.
         Collection<List<Queue>> tenants = queues.stream()
                 .collect(Collectors.groupingBy(Queue::tenant, TreeMap::new, Collectors.toList()))

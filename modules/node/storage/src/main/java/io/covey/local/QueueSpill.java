@@ -60,6 +60,7 @@ public final class QueueSpill implements AutoCloseable {
     private final ReplicaShare share;
     private final DiskBudget budget;
     private final QueueSpaces spaces;
+    private final ShortageAnnouncer announcer = new ShortageAnnouncer();
     private final SpillMaintenance maintenance;
     private final ChunkCopier copier;
     private final SpaceReclaimer reclaimer;
@@ -69,10 +70,6 @@ public final class QueueSpill implements AutoCloseable {
     private volatile boolean started;
     private volatile boolean closed;
     private volatile boolean full;
-    private volatile @Nullable Submitter incarnation;
-
-    /** Whether the nodes reject only the publishes for large queues, so that the limit need not reject all. */
-    private volatile boolean selective;
 
     /** Confined to the maintenance thread. */
     private boolean measured;
@@ -121,7 +118,7 @@ public final class QueueSpill implements AutoCloseable {
         load.measureChunks(store::unwrittenHeapBytes);
         spaces = new QueueSpaces(partitions, limit, load, share, this::isActive);
         maintenance =
-                new SpillMaintenance(host, partitions, policy, loader, budget, load, share, spaces, this::announce);
+                new SpillMaintenance(host, partitions, policy, loader, budget, load, share, spaces, announcer::share);
         copier = new ChunkCopier(store, partitions, reader, settings, limit, host);
         reclaimer = new SpaceReclaimer(store, partitions, settings.maintenanceMillis());
         load.followQueues(this::isActive, maintenance::hasNothingToEvict);
@@ -166,21 +163,13 @@ public final class QueueSpill implements AutoCloseable {
 
     /** Connects the node's current incarnation. */
     public void attach(Submitter current) {
-        incarnation = current;
         loader.attach(current);
-        selective = current.announce(List.of());
+        announcer.attach(current);
         // The budgets of sinks derive from the limit, so it must recover even if nothing spills.
         if (limit.isSqueezed()
                 || IntStream.range(0, partitions.size())
                         .anyMatch(partition -> !store.of(partition).isEmpty())) {
             start();
-        }
-    }
-
-    private void announce(List<Shortage> shortages) {
-        Submitter current = incarnation;
-        if (current != null) {
-            selective = current.announce(shortages);
         }
     }
 
@@ -229,13 +218,10 @@ public final class QueueSpill implements AutoCloseable {
 
     /**
      * Returns whether an owner must reject this batch for a retry, because too many messages wait for the disk to
-     * catch up, or for
-     * an eviction from memory. That slows publishers down instead of rejecting their messages.
+     * catch up. That slows publishers down instead of rejecting their messages.
      */
     public boolean mustPostpone(int partition, Bucket bucket, Batch batch) {
-        if (load.mayEvict() && !isActive()) {
-            return awaitsEviction(partition, batch);
-        }
+
         boolean isShort = load.isShort(partition)
                 || policy.exceedsVolumeShare()
                 || bucket.spilled().spillableBytes() > load.account().limit() / SPILL_DIVISOR;
@@ -249,17 +235,6 @@ public final class QueueSpill implements AutoCloseable {
             store.prepare();
         }
         return isBusy() && batch.hasAppend();
-    }
-
-    private boolean awaitsEviction(int partition, Batch batch) {
-        if (!batch.hasAppend() || !spaces.isMemoryAlmostFull(partition) || !maintenance.isSelectingVictims()) {
-            return false;
-        }
-        watch();
-        if (overBudget.availablePermits() == 0) {
-            overBudget.release();
-        }
-        return true;
     }
 
     /** Returns whether a backup may confirm a batch that it has applied. If not, its sender retries and slows down. */
@@ -277,7 +252,7 @@ public final class QueueSpill implements AutoCloseable {
         long waiting = bucket.spilled().spillableBytes();
         policy.track(partition, owned ? waiting : 0);
         if (waiting >= WATCHED_BYTES) {
-            watchMemory();
+            watchMemory(partition);
         }
         if (!started) {
             if (bucket.spilled().messages() == 0) {
@@ -293,17 +268,25 @@ public final class QueueSpill implements AutoCloseable {
         }
     }
 
-    private void watchMemory() {
+    private void watchMemory(int partition) {
         if (!watching) {
             watch();
-        } else if (!isActive()) {
+        }
+        if (isActive()) {
+            return;
+        }
+        if (load.mayEvict() && !maintenance.hasNothingToEvict() && spaces.isMemoryAlmostFull(partition)) {
+            if (announcer.pausePublishers(true)) {
+                overBudget.release();
+            }
+        } else {
             expedite();
         }
     }
 
     private void checkBudget() {
         expedite();
-        if (!load.evicts() && !selective && spaces.countedBytes() > budget.bytesMax() != full) {
+        if (!load.evicts() && !announcer.isEnforced() && spaces.countedBytes() > budget.bytesMax() != full) {
             reportFull();
         }
     }
@@ -349,7 +332,7 @@ public final class QueueSpill implements AutoCloseable {
         }
         long bytes = spaces.countedBytes();
         boolean over = full ? budget.isAboveTarget(bytes) : bytes > budget.bytesMax();
-        return over && !load.evicts() && !selective ? "queues on disk have reached their limit" : "";
+        return over && !load.evicts() && !announcer.isEnforced() ? "queues on disk have reached their limit" : "";
     }
 
     public boolean isVolumeFull() {
@@ -377,7 +360,12 @@ public final class QueueSpill implements AutoCloseable {
                 measure();
             }
             overBudget.drainPermits();
-            boolean evicting = maintenance.runOnce();
+            boolean evicting;
+            try {
+                evicting = maintenance.runOnce();
+            } finally {
+                announcer.pausePublishers(false);
+            }
             measure();
             reportFull();
             if (!evicting && overBudget.tryAcquire(settings.maintenanceMillis(), TimeUnit.MILLISECONDS)) {

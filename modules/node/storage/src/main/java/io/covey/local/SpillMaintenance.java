@@ -7,7 +7,6 @@ import io.covey.bucket.share.BlockForecast;
 import io.covey.bucket.share.Shortage;
 import io.covey.bucket.share.SpaceUse;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -63,7 +62,7 @@ final class SpillMaintenance {
     private volatile long dueAtBytes = Long.MAX_VALUE;
     private volatile long sessionBytes;
     private volatile boolean nothingToEvict;
-    private volatile boolean submitted;
+
     private boolean evicting;
 
     SpillMaintenance(
@@ -110,14 +109,6 @@ final class SpillMaintenance {
     /** Returns whether the last round has left a limit exceeded, although it may evict. Thread-safe. */
     boolean hasNothingToEvict() {
         return nothingToEvict;
-    }
-
-    /**
-     * Returns whether publishes should wait until victims are selected. They cannot wait for the eviction itself, which
-     * follows them in their lanes. Thread-safe.
-     */
-    boolean isSelectingVictims() {
-        return !nothingToEvict && !submitted;
     }
 
     /** Returns how much of a nearly full disk limit the queues that are not sinks take, or 0. Thread-safe. */
@@ -210,13 +201,21 @@ final class SpillMaintenance {
     private boolean evictExcess() throws InterruptedException {
         long begun = System.nanoTime();
         boolean progressed = false;
+        long unfreedBytes = 0;
         boolean exceeded = isAnyExceeded();
         evicting = load.mayEvict() && (evicting || exceeded);
         while (evicting && System.nanoTime() - begun < EVICTION_NANOS_MAX) {
             long allowed = allowance.bytes(backlogBytes(), System.nanoTime());
             evicting = false;
             for (SpaceUse space : allowed > 0 ? exceeding() : List.<SpaceUse>of()) {
-                if (evict(space, allowed)) {
+                long before = load.bytes();
+                if (evict(space, allowed, unfreedBytes)) {
+                    // Queues that share their messages free memory only together, so the next selection reaches
+                    // further.
+                    long excess = orderFor(space).excessBytes(space.bytes());
+                    long wanted = Math.min(allowed, excess);
+                    unfreedBytes =
+                            spaces.isInMemory() && before - load.bytes() < wanted / 2 ? unfreedBytes + wanted : 0;
                     evicting = true;
                     break; // the other limits have changed
                 }
@@ -308,11 +307,12 @@ final class SpillMaintenance {
     }
 
     /** Returns whether a bucket has confirmed an eviction. */
-    private boolean evict(SpaceUse space, long allowedBytes) throws InterruptedException {
+    private boolean evict(SpaceUse space, long allowedBytes, long unfreedBytes) throws InterruptedException {
         List<EvictionOrder.Queue> queues = scanner.scan().stream()
                 .filter(queue -> space.partitions().get(queue.partition()) && !share.isProvisional(queue.partition()))
                 .toList();
-        List<EvictionOrder.Victim> selected = orderFor(space).victims(space.bytes(), allowedBytes, queues);
+        List<EvictionOrder.Victim> selected =
+                orderFor(space).victims(space.bytes() + unfreedBytes, allowedBytes + unfreedBytes, queues);
         if (budget.nominalBytesMax() != knownBytesMax) {
             return false; // the allowance is for another limit
         }
@@ -321,27 +321,19 @@ final class SpillMaintenance {
         // All partitions evict concurrently, because each command may wait behind publishes in its lane.
         Map<Integer, CompletableFuture<Boolean>> pending = new TreeMap<>();
         for (Map.Entry<Integer, List<EvictionOrder.Victim>> entry : victims.entrySet()) {
-            pending.put(entry.getKey(), execute(entry.getKey(), entry.getValue(), space, queues));
+            pending.put(entry.getKey(), execute(entry.getKey(), entry.getValue(), space));
         }
-        List<Integer> evicted = new ArrayList<>();
-        submitted = true;
-        try {
-            for (Map.Entry<Integer, CompletableFuture<Boolean>> entry : pending.entrySet()) {
-                if (Boolean.TRUE.equals(QueueScanner.await(entry.getValue()))) {
-                    evicted.add(entry.getKey());
-                }
+        boolean evicted = false;
+        for (Map.Entry<Integer, CompletableFuture<Boolean>> entry : pending.entrySet()) {
+            if (Boolean.TRUE.equals(QueueScanner.await(entry.getValue()))) {
+                evicted = true;
+                review(entry.getKey());
             }
-        } finally {
-            submitted = false;
         }
-        for (int partition : evicted) {
-            review(partition);
-        }
-        return !evicted.isEmpty();
+        return evicted;
     }
 
-    private CompletableFuture<Boolean> execute(
-            int partition, List<EvictionOrder.Victim> victims, SpaceUse space, List<EvictionOrder.Queue> queues)
+    private CompletableFuture<Boolean> execute(int partition, List<EvictionOrder.Victim> victims, SpaceUse space)
             throws InterruptedException {
         if (space.limit().equals(QueueSpaces.DISK_LIMIT)) {
             List<QueueRead> reads = scanner.ofBucket(partition, List.of(), bucket -> plan(bucket, victims));
@@ -353,7 +345,6 @@ final class SpillMaintenance {
                         victims.stream()
                                 .map(victim -> new SpaceCommand.EvictQueues.Victim(victim.queue(), victim.queueBytes()))
                                 .toList(),
-                        EvictionOrder.sharers(victims, queues),
                         space.limit().equals(QueueSpaces.BUCKET_LIMIT) ? load.bucketBytesMax() : 0));
     }
 

@@ -80,15 +80,24 @@ public final class QueueGuard implements PublishFeatures.Capacity {
 
     @Override
     public void attach(Publication publication) {
+        if (watching || !shortages.isEmpty()) {
+            guard(publication);
+        }
+    }
+
+    private void guard(Publication publication) {
+        watching = watching && loop.monotonicMillis() < watchedUntilMillis;
+        Message message = publication.message;
+        if (!publication.isAccepted() || (message.retain() && message.payload().length == 0)) {
+            return; // deleting a retained message always works
+        }
+        if (shortages.isEvicting() && message.qos() != QoS.AT_MOST_ONCE) {
+            publication.attach(new EvictionWait(publication));
+        }
         if (watching || !shortages.all().isEmpty()) {
-            watching = watching && loop.monotonicMillis() < watchedUntilMillis;
-            Message message = publication.message;
-            boolean deletes = message.retain() && message.payload().length == 0;
-            if (publication.isAccepted() && !deletes) {
-                Check check = new Check(publication);
-                if (check.start(publication.owner::resume)) {
-                    publication.attach(check);
-                }
+            Check check = new Check(publication);
+            if (check.start(publication.owner::resume)) {
+                publication.attach(check);
             }
         }
     }
@@ -152,6 +161,24 @@ public final class QueueGuard implements PublishFeatures.Capacity {
             waiting.forEach(Runnable::run);
         });
         return measurement;
+    }
+
+    /** The hook of a publish that waits for an eviction. Its lane cannot wait, because the eviction needs it too. */
+    private final class EvictionWait implements StageHook {
+        private final Publication publication;
+
+        EvictionWait(Publication publication) {
+            this.publication = publication;
+        }
+
+        @Override
+        public @Nullable PublishWait beforeDispatch() {
+            if (!shortages.isEvicting()) {
+                return null;
+            }
+            shortages.afterEviction(publication.suspend());
+            return PublishWait.EVICTION;
+        }
     }
 
     /** The hook of a publish whose queues are being measured. */

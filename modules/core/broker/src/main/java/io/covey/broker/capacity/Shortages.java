@@ -9,6 +9,7 @@ import io.covey.control.EventLoop;
 import io.covey.control.NodeLink;
 import io.covey.control.NodeState;
 import io.covey.routing.ShardAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -35,6 +36,10 @@ public final class Shortages {
     private List<Shortage> all = List.of();
     private List<Shortage> own = List.of();
     private long sentAtMillis;
+    private boolean evicting;
+
+    /** At most one callback per publisher, whose pending publishes count in the memory account. */
+    private List<Runnable> waiting = new ArrayList<>();
 
     private record Announcement(List<Shortage> shortages, long untilMillis) {}
 
@@ -46,8 +51,23 @@ public final class Shortages {
         this.timer = new RepeatingTimer(loop, status, () -> !own.isEmpty() || !byNode.isEmpty(), this::tick);
     }
 
+    boolean isEmpty() {
+        return byNode.isEmpty();
+    }
+
+    /** Returns the shortages that have fair shares. */
     List<Shortage> all() {
         return all;
+    }
+
+    /** Returns whether a node has announced {@link Shortage#EVICTING}. */
+    boolean isEvicting() {
+        return evicting;
+    }
+
+    /** Runs the callback once, when no node {@link #isEvicting} any longer. */
+    void afterEviction(Runnable resume) {
+        waiting.add(resume);
     }
 
     /** Replaces the shortages of this node, and announces them until they end. */
@@ -88,6 +108,15 @@ public final class Shortages {
     }
 
     private void collect() {
-        all = byNode.values().stream().flatMap(each -> each.shortages.stream()).toList();
+        List<Shortage> announced = byNode.values().stream()
+                .flatMap(each -> each.shortages.stream())
+                .toList();
+        all = announced.stream().filter(each -> !each.equals(Shortage.EVICTING)).toList();
+        evicting = all.size() < announced.size();
+        if (!evicting && !waiting.isEmpty() && status.mayServe()) {
+            List<Runnable> resumed = waiting;
+            waiting = new ArrayList<>();
+            resumed.forEach(Runnable::run);
+        }
     }
 }

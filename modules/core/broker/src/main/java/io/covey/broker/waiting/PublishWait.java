@@ -22,6 +22,7 @@ public enum PublishWait {
     SLOW_CONSUMER(
             "a subscriber with a transient session to drain its full queue",
             "Make that subscriber consume faster, or give it a persistent session"),
+    EVICTION("a full node to evict older messages from its memory", "Add memory, or let queues spill to disk"),
     QOS_ORDER(
             "an earlier message of another QoS on its topic to reach the receivers",
             "Check the CPU and the network of the nodes, or use one QoS on the topic"),

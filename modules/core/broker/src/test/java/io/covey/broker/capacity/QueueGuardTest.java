@@ -196,6 +196,23 @@ class QueueGuardTest {
     }
 
     @Test
+    void publishersWaitWhileANodeEvicts() {
+        TestClient subscriber = subscriber("s", "a", 60);
+        TestClient publisher = publisher();
+        full.node.shortages(List.of(Shortage.EVICTING));
+        pass(50);
+
+        publisher.publish("a", "1", QoS.AT_LEAST_ONCE);
+        publisher.publish("a", "2", QoS.EXACTLY_ONCE);
+        pass(500);
+        assertThat(subscriber.payloads()).isEmpty();
+        full.node.shortages(List.of());
+        pass(50);
+
+        assertThat(subscriber.payloads()).containsExactly("1", "2");
+    }
+
+    @Test
     void nothingIsMeasuredAfterTheShortageHasEnded() {
         abandon("a", "a");
         pass(20_000);

@@ -58,11 +58,9 @@ public sealed interface SpaceCommand extends Command.SpaceBase {
      * Evicts the oldest messages that the given queues have in memory. The work per command is bounded. Returns
      * {@link Result.MessagesDropped}.
      *
-     * @param sharers the next queues in the eviction order. They lose messages only as far as evicting the victims frees
-     *     little memory, because other queues have the same messages
      * @param bucketBytesMax the bucket's limit if that is the cause, or 0 for the node's memory
      */
-    record EvictQueues(List<Victim> victims, List<QueueName> sharers, long bucketBytesMax) implements SpaceCommand {
+    record EvictQueues(List<Victim> victims, long bucketBytesMax) implements SpaceCommand {
         /** How much to evict from one queue, as it counts towards the queue's limit. */
         public record Victim(QueueName queue, long bytes) {
             private static void write(ByteWriter out, Victim victim) {
@@ -84,15 +82,12 @@ public sealed interface SpaceCommand extends Command.SpaceBase {
         @Override
         public void write(ByteWriter out) {
             ListCodec.write(victims, Victim::write, out);
-            ListCodec.write(sharers, (to, queue) -> queue.write(to), out);
             out.varLong(bucketBytesMax);
         }
 
         static EvictQueues read(ByteReader in) {
             return new EvictQueues(
-                    ListCodec.read(in, from -> new Victim(QueueName.read(from), from.varLong())),
-                    ListCodec.read(in, QueueName::read),
-                    in.varLong());
+                    ListCodec.read(in, from -> new Victim(QueueName.read(from), from.varLong())), in.varLong());
         }
     }
 }

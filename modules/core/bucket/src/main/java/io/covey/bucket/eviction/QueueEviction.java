@@ -5,7 +5,6 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SpaceCommand;
 import io.covey.bucket.group.GroupBacklog;
 import io.covey.bucket.group.GroupTable;
-import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.session.DurableState;
@@ -18,16 +17,11 @@ public final class QueueEviction {
     /** The most that one command evicts, which keeps it to a few milliseconds. The next one continues. */
     private static final long BYTES_MAX = 16L << 20;
 
-    /** Victims that free less than this fraction of their size share their messages with other queues. */
-    private static final int SHARED_DIVISOR = 4;
-
-    private final MemoryAccount memoryAccount;
     private final SessionTable sessions;
     private final GroupTable groups;
     private OfflineDropCounts losses = new OfflineDropCounts();
 
-    public QueueEviction(MemoryAccount memoryAccount, SessionTable sessions, GroupTable groups) {
-        this.memoryAccount = memoryAccount;
+    public QueueEviction(SessionTable sessions, GroupTable groups) {
         this.sessions = sessions;
         this.groups = groups;
     }
@@ -50,29 +44,21 @@ public final class QueueEviction {
     public Result evict(SpaceCommand.EvictQueues evict) {
         long limit = evict.bucketBytesMax();
         DropReport.Cause cause = limit > 0 ? DropReport.Cause.EVICTED_FOR_BUCKET : DropReport.Cause.EVICTED_FOR_NODE;
-        long before = memoryAccount.bytes();
-        long wanted = 0;
+        long left = BYTES_MAX;
         long evicted = 0;
-        for (int i = 0; i < evict.victims().size() && wanted < BYTES_MAX; i++) {
-            long bytes = Math.min(BYTES_MAX - wanted, evict.victims().get(i).bytes());
-            wanted += bytes;
-            evicted += from(evict.victims().get(i).queue(), bytes, cause, limit);
-        }
-        for (int i = 0;
-                evicted > 0 && i < evict.sharers().size() && before - memoryAccount.bytes() < wanted / SHARED_DIVISOR;
-                i++) {
-            evicted += from(evict.sharers().get(i), wanted - (before - memoryAccount.bytes()), cause, limit);
+        for (int i = 0; i < evict.victims().size() && left > 0; i++) {
+            QueueName name = evict.victims().get(i).queue();
+            long bytes = Math.min(left, evict.victims().get(i).bytes());
+            left -= bytes;
+            if (name.group()) {
+                evicted += counted(List.of(name.name()), fromGroup(name, bytes, cause, limit));
+            } else if (name.isBroadcastLog()) {
+                evicted += counted(List.of(name.name()), fromLogs(name, bytes, cause, limit));
+            } else {
+                evicted += fromSession(name.sessionId(), bytes, cause, limit);
+            }
         }
         return new Result.MessagesDropped((int) Math.min(Integer.MAX_VALUE, evicted));
-    }
-
-    private long from(QueueName name, long bytes, DropReport.Cause cause, long limit) {
-        if (name.group()) {
-            return counted(List.of(name.name()), fromGroup(name, bytes, cause, limit));
-        }
-        return name.isBroadcastLog()
-                ? counted(List.of(name.name()), fromLogs(name, bytes, cause, limit))
-                : fromSession(name.sessionId(), bytes, cause, limit);
     }
 
     private long counted(List<String> filters, long messages) {

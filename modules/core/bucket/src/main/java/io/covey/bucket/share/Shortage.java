@@ -14,11 +14,13 @@ import java.util.TreeMap;
  *
  * @param limit the name of the limit, for messages
  * @param partitions those whose queues count towards the limit. Must not be modified
- * @param shares one for each {@link Activity}
+ * @param shares one for each {@link Activity}, or none in {@link #EVICTING}
  */
 public record Shortage(String limit, BitSet partitions, List<Share> shares) {
-    /**
-     * The fair share of the queues of one {@link Activity}.
+    /** Asks the publishers to wait, because a node evicts from its memory more slowly than they fill it. */
+    public static final Shortage EVICTING = new Shortage("", new BitSet(), List.of());
+
+    /** * The fair share of the queues of one {@link Activity}.
      *
      * @param ofLargeTenants the smaller shares within the tenants that are above their own fair share
      */

@@ -7,7 +7,6 @@ import io.covey.bucket.command.SpaceCommand;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.spill.SpillPlanner.Summary;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class QueueEvictionTest {
@@ -23,9 +22,8 @@ class QueueEvictionTest {
                 .sum();
     }
 
-    private void evict(QueueName queue, long bytes, QueueName... sharers) {
-        bucket.batch(new SpaceCommand.EvictQueues(
-                List.of(new SpaceCommand.EvictQueues.Victim(queue, bytes)), List.of(sharers), 0));
+    private void evict(QueueName queue, long bytes) {
+        bucket.batch(new SpaceCommand.EvictQueues(List.of(new SpaceCommand.EvictQueues.Victim(queue, bytes)), 0));
     }
 
     @Test
@@ -52,26 +50,6 @@ class QueueEvictionTest {
 
         assertThat(devices.queued("both0")).isEqualTo(50);
         assertThat(devices.queued("d0")).isEqualTo(50);
-    }
-
-    @Test
-    void theNextQueuesLoseMessagesOnlyIfTheVictimsFreeLittle() {
-        devices.prepare("shares", 2, "shared");
-        devices.prepare("private", 1, "private");
-        devices.prepare("last", 1, "last");
-        for (String topic : List.of("shared", "private", "last")) {
-            IntStream.range(0, 20).forEach(i -> bucket.publishQuietly(topic, "x".repeat(2_000)));
-        }
-        QueueName first = new QueueName("shares0", false);
-        QueueName unshared = new QueueName("private0", false);
-        QueueName last = new QueueName("last0", false);
-
-        evict(first, bytesOf(first), new QueueName("shares1", false), last);
-        evict(unshared, bytesOf(unshared), last);
-
-        assertThat(devices.queued("shares1")).isLessThan(2);
-        assertThat(devices.queued("private0")).isZero();
-        assertThat(devices.queued("last0")).isEqualTo(20);
     }
 
     @Test

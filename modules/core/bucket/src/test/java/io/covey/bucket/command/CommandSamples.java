@@ -196,9 +196,7 @@ final class CommandSamples extends Samples<Command> {
         add(new SpaceCommand.MeasureReceivers("t", QoS.AT_LEAST_ONCE, "p"));
         add(new SpaceCommand.MeasureGroup("$share/g/t"));
         add(new SpaceCommand.EvictQueues(
-                List.of(new SpaceCommand.EvictQueues.Victim(new QueueName("c", false), 301)),
-                List.of(new QueueName("d", false)),
-                302));
+                List.of(new SpaceCommand.EvictQueues.Victim(new QueueName("c", false), 301)), 302));
         add(new MaintenanceCommand.EnforceLimits(301));
         add(new MaintenanceCommand.DeleteSessions(SELECTION));
         add(new MaintenanceCommand.PurgeOldest("c", 301, 302));
