@@ -308,6 +308,8 @@ public final class BucketState {
             case UNDECLARE_GROUP -> groups.declarations().undeclare((DeclarationCommand.Undeclare) command);
             case STORE_DEAD_LETTER ->
                 sinks.storeDeadLetter((DeclarationCommand.StoreDeadLetter) command, batchOwner, nowMillis);
+            case APPEND_DEAD_LETTER ->
+                sinks.appendDeadLetter((DeclarationCommand.AppendDeadLetter) command, batchOwner, nowMillis);
             case REPLAY_DEAD_LETTERS ->
                 groups.declarations().replay((DeclarationCommand.ReplayDeadLetters) command, nowMillis);
             case EVICT_MESSAGES -> maintenance.evict((MaintenanceCommand.EvictMessages) command);

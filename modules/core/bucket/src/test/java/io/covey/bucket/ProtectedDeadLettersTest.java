@@ -2,11 +2,15 @@ package io.covey.bucket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.bucket.command.DeclarationCommand;
+import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.SessionSelection;
+import io.covey.bucket.deadletter.MessageLetter;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.replay.ReplayedFormat;
+import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import org.junit.jupiter.api.Test;
 
@@ -51,5 +55,21 @@ class ProtectedDeadLettersTest {
     void aBridgeMayBeNamedLikeTheSuffix() {
         assertThat(SessionKind.of("$bridge/dead-letters")).isEqualTo(SessionKind.BRIDGE);
         assertThat(SessionKind.of(ID).nameOf(ID)).isEqualTo("hub");
+    }
+
+    @Test
+    void aBridgesLetterIsStoredOnceAndNoOtherCountsAsItsDuplicate() {
+        TestBucket letters = new TestBucket();
+        letters.close(ID, letters.connect(ID).epoch());
+        Message message = letters.message("t", "same", QoS.AT_LEAST_ONCE);
+        Message entry = new MessageLetter("rejected", message).encode(QoS.AT_LEAST_ONCE, Message.NEVER);
+
+        for (int packetId : new int[] {2_049, 2, 2_049, 1_025, 1, 1, 2}) {
+            letters.run(new DeclarationCommand.AppendDeadLetter(
+                    ID, entry, DeduplicationId.ofQueuedMessage(ID, packetId, message), Long.MAX_VALUE));
+            letters.restart();
+        }
+
+        assertThat(letters.describe(ID).queue().messages()).isEqualTo(4);
     }
 }

@@ -19,6 +19,7 @@ import io.covey.connection.spi.Permissions;
 import io.covey.control.EventLoop;
 import io.covey.control.Placement;
 import io.covey.deadletter.DeadLetterMonitor;
+import io.covey.deadletter.DeadLetterQueueId.Owner;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.Connect;
 import io.covey.routing.Subscription;
@@ -290,10 +291,11 @@ public final class Bridges {
                 network(shard, bytesMax),
                 serving.retained(shard),
                 serving::command,
+                () -> serving.state().members().formatVersion(),
                 bytesMax,
                 new LoopDetector(bridge, all),
                 events.apply(bridge.name()),
-                (owner, bytes) -> deadLetterMonitor.measure(DeadLetterMonitor.Owner.BRIDGES, owner, bytes));
+                (owner, bytes) -> deadLetterMonitor.measure(Owner.BRIDGES, owner, bytes));
         Bridge started = new Bridge(bridge, new Credentials(clientId(bridge), clientId(bridge), secret), environment);
         running.put(bridge.name(), started);
         started.start();
@@ -319,8 +321,6 @@ public final class Bridges {
     }
 
     private static void configure(DeadLetterMonitor monitor, List<BridgeSettings> bridges) {
-        monitor.configure(
-                DeadLetterMonitor.Owner.BRIDGES,
-                bridges.stream().collect(Collectors.toMap(BridgeSettings::name, each -> 0L)));
+        monitor.configure(Owner.BRIDGES, bridges.stream().collect(Collectors.toMap(BridgeSettings::name, each -> 0L)));
     }
 }

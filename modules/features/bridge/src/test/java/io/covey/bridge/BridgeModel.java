@@ -13,7 +13,9 @@ import io.covey.bridge.settings.Credentials;
 import io.covey.bridge.settings.StateNotifications;
 import io.covey.bridge.settings.TopicRule;
 import io.covey.broker.Node;
+import io.covey.bucket.deadletter.MessageLetter;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.QoS;
@@ -22,6 +24,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -43,6 +46,7 @@ public final class BridgeModel implements BridgeEvents, AutoCloseable {
     public BridgeSettings.Limits limits = new BridgeSettings.Limits(0, QoS.EXACTLY_ONCE, 0, 0, 30);
     public QueueLimits queue = QueueLimits.BUCKET_DEFAULTS;
     long deadLetterBytesMax = Long.MAX_VALUE;
+    public int format = FormatVersion.NEWEST;
     int receiveMaximum = 1_024;
     public Bridge bridge;
     public int copiedOut;
@@ -95,6 +99,7 @@ public final class BridgeModel implements BridgeEvents, AutoCloseable {
                         remote.network(cluster.loop()),
                         node.retained(0),
                         node::command,
+                        () -> Math.min(format, node.state().members().formatVersion()),
                         1 << 20,
                         new LoopDetector(settings, List.of(settings)),
                         this,
@@ -142,6 +147,9 @@ public final class BridgeModel implements BridgeEvents, AutoCloseable {
 
     public List<String> deadLetters() {
         return cluster.queue(DEAD_LETTERS).stream()
+                .map(each -> Optional.ofNullable(MessageLetter.decode(each))
+                        .map(MessageLetter::message)
+                        .orElse(each))
                 .map(each -> ModelRemote.text(each.payload()))
                 .toList();
     }

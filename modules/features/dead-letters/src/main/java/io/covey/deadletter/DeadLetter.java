@@ -1,15 +1,19 @@
 package io.covey.deadletter;
 
+import io.covey.protocol.Message;
+import io.covey.protocol.topic.Namespace;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A row or message that the target of a sink, the remote broker of a bridge or the members of a group did not accept.
+ * A message, row or record that could not be delivered, and waits for the operator.
  *
  * @param failedAtMillis when it became a dead letter, in cluster time, or {@link #UNKNOWN_TIME}
  * @param content null if this release cannot read it
+ * @param receivers where a replay sends it; a decoder leaves it empty if that follows from the queue
  */
-public record DeadLetter(long failedAtMillis, String reason, @Nullable Content content) {
-    /** A bridge stores its messages unchanged, so only its log has the time and the reason. */
+public record DeadLetter(long failedAtMillis, String reason, @Nullable Content content, String receivers) {
+    /** The time of a letter that a bridge has stored at format version 14 or earlier. */
     public static final long UNKNOWN_TIME = -1;
 
     /**
@@ -21,4 +25,29 @@ public record DeadLetter(long failedAtMillis, String reason, @Nullable Content c
      */
     @SuppressWarnings("ArrayRecordComponent") // the body is never changed or compared
     public record Content(String clientId, String topic, long timestamp, byte[] body, boolean original) {}
+
+    public DeadLetter(long failedAtMillis, String reason, @Nullable Content content) {
+        this(failedAtMillis, reason, content, "");
+    }
+
+    /**
+     * Describes the letter of an MQTT message.
+     *
+     * @param wallMillis converts a cluster time to milliseconds since 1970
+     */
+    public static DeadLetter of(
+            long failedAtMillis, String reason, String clientId, Message message, LongUnaryOperator wallMillis) {
+        long publishedAt = wallMillis.applyAsLong(message.publishedAtMillis());
+        return new DeadLetter(
+                failedAtMillis, reason, new Content(clientId, message.topic(), publishedAt, message.payload(), true));
+    }
+
+    /** Returns the tenant of the letter's topic, or the empty string. */
+    public String tenant() {
+        return content == null ? "" : Namespace.tenantOf(content.topic);
+    }
+
+    DeadLetter withDefaultReceivers(String others) {
+        return receivers.isEmpty() ? new DeadLetter(failedAtMillis, reason, content, others) : this;
+    }
 }

@@ -1,8 +1,8 @@
 package io.covey.deadletter;
 
+import io.covey.deadletter.DeadLetterQueueId.Owner;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -26,18 +26,6 @@ public final class DeadLetterMonitor {
     private final LongSupplier spaceBytes;
     private final Map<Owner, Map<String, Long>> configured = new EnumMap<>(Owner.class);
     private final Map<String, Measurement> measurements = new TreeMap<>();
-
-    /** What has dead letters. The lower-case names are sections of the configuration, and commands. */
-    public enum Owner {
-        SINKS,
-        SOURCES,
-        BRIDGES,
-        GROUPS;
-
-        private String section() {
-            return name().toLowerCase(Locale.ROOT);
-        }
-    }
 
     /** The size of one dead-letter queue, named like {@code sinks.archive}. */
     public record Usage(String queue, long bytes, long bytesMax) {
@@ -70,16 +58,16 @@ public final class DeadLetterMonitor {
     /** Records the size of a queue, and returns whether it is full. */
     public synchronized boolean measure(Owner owner, String name, long bytes) {
         long limit = configured.getOrDefault(owner, Map.of()).getOrDefault(name, 0L);
-        Usage now = new Usage(owner.section() + "." + name, bytes, limit > 0 ? limit : share());
+        Usage now = new Usage(owner.named(name).toString(), bytes, limit > 0 ? limit : share());
         Measurement before = measurements.put(now.queue, new Measurement(now, System.nanoTime()));
         if (now.isFull() && (before == null || !before.usage.isFull())) {
             LOG.warn(
-                    "dead letters are at their limit; queue={} bytes={} limit={}; replay or purge them with `covey {}`,"
-                            + " or raise {}",
+                    "dead letters are at their limit; queue={} bytes={} limit={}; replay or purge them with"
+                            + " `covey dead-letters {}`, or raise {}",
                     now.queue,
                     bytes,
                     now.bytesMax,
-                    owner.section(),
+                    now.queue,
                     owner == Owner.BRIDGES ? "storage.max-size" : now.queue + ".dead-letter-bytes");
         }
         return now.isFull();

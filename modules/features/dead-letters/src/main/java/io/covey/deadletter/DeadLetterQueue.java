@@ -6,9 +6,8 @@ import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionSelection;
 import io.covey.bucket.model.FormatVersion;
-import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.QueueEntry;
-import io.covey.bucket.model.SessionKind;
+import io.covey.deadletter.DeadLetterQueueId.Owner;
 import io.covey.protocol.Message;
 import java.time.Duration;
 import java.util.List;
@@ -35,6 +34,7 @@ public final class DeadLetterQueue {
     private static final String REPLAY_RUNNING = "a replay is running; retry when it has finished";
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.sink.DeadLetterQueue"); // a released name
 
+    private final DeadLetterQueueId name;
     private final String id;
     private final ServingNode serving;
     private final Function<Message, DeadLetter> decoder;
@@ -62,8 +62,10 @@ public final class DeadLetterQueue {
         CompletableFuture<ReplayResult> start(Node node, long max);
     }
 
-    public DeadLetterQueue(String id, ServingNode serving, Function<Message, DeadLetter> decoder, Replay replay) {
-        this.id = id;
+    public DeadLetterQueue(
+            DeadLetterQueueId name, ServingNode serving, Function<Message, DeadLetter> decoder, Replay replay) {
+        this.name = name;
+        this.id = name.clientId();
         this.serving = serving;
         this.decoder = decoder;
         this.replay = replay;
@@ -75,7 +77,7 @@ public final class DeadLetterQueue {
                 .thenApply(Result.QueueContents.class::cast)
                 .thenApply(queue -> new Listing(
                         queue.first().stream()
-                                .map(entry -> decoder.apply(entry.message()))
+                                .map(entry -> decoder.apply(entry.message()).withDefaultReceivers(name.receivers()))
                                 .toList(),
                         queue.messages()));
     }
@@ -185,7 +187,7 @@ public final class DeadLetterQueue {
 
     /** Returns whether a replay numbers the letters by their times, as that of a sink does. */
     private boolean isReplayedByTime() {
-        return SessionKind.of(id) == SessionKind.SINK_QUEUE && GroupDeclaration.groupOfDeadLetters(id) == null;
+        return name.owner() == Owner.SINKS;
     }
 
     private long purged(Result.SessionDescription before, Result.@Nullable SessionDescription after) {

@@ -1,7 +1,9 @@
 package io.covey.deadletter;
 
 import io.covey.control.EventLoop;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +16,7 @@ public abstract class DeadLetterReplay {
     private static final int SLICE_MICROS = 8_000_000;
 
     private static final int TIMEOUT_MICROS = 25_000_000;
+    private static final String STOPPED = "this node has stopped serving";
 
     private final EventLoop loop;
     private final long max;
@@ -29,6 +32,33 @@ public abstract class DeadLetterReplay {
     protected long filtered;
     /** The moved letters that were dropped, because their messages had expired. */
     protected long expired;
+
+    /** Runs at most one replay of each queue. Thread-safe. */
+    public static final class Running {
+        private final Map<String, DeadLetterReplay> replays = new ConcurrentSkipListMap<>();
+        private volatile boolean stopped;
+
+        /** Starts a replay, and returns its outcome, which never completes exceptionally. */
+        public CompletableFuture<ReplayResult> start(String queue, DeadLetterReplay replay) {
+            replay.loop.submit(() -> {
+                replays.values().removeIf(DeadLetterReplay::isDone);
+                if (stopped) {
+                    replay.fail(STOPPED);
+                } else if (replays.putIfAbsent(queue, replay) == null) {
+                    replay.start();
+                } else {
+                    replay.complete("another replay is running");
+                }
+            });
+            return replay.result;
+        }
+
+        /** Fails the running replays and all later ones. Call it on their event loop. */
+        public void stop() {
+            stopped = true;
+            replays.values().forEach(replay -> replay.fail(STOPPED));
+        }
+    }
 
     protected DeadLetterReplay(EventLoop loop, long max) {
         this.loop = loop;
@@ -46,24 +76,17 @@ public abstract class DeadLetterReplay {
         done.run();
     }
 
-    /** Returns the future outcome, which never completes exceptionally. Thread-safe. */
-    public final CompletableFuture<ReplayResult> result() {
-        return result;
+    protected final boolean isDone() {
+        return result.isDone();
     }
 
-    /** Starts the replay, unless the previous one of the same queue is still running. Returns whether it has started. */
-    public final boolean startAfter(@Nullable DeadLetterReplay previous) {
-        if (previous != null && !previous.result.isDone()) {
-            complete("another replay is running");
-            return false;
-        }
+    private void start() {
         var unusedSlice = loop.schedule(SLICE_MICROS, () -> timeIsUp = true);
         var unusedTimeout = loop.schedule(TIMEOUT_MICROS, () -> fail("the queues did not respond"));
         count(letters -> {
             wanted = Math.min(max, letters);
             proceed();
         });
-        return true;
     }
 
     /**

@@ -1,4 +1,4 @@
-/** Owns what sinks and bridges do alike with rejected messages: listing, replaying, purging and the budget. */
+/** Owns what all dead letters have in common: their queues, listing, replaying, purging and the budget. */
 @NullMarked
 package io.covey.deadletter;
 

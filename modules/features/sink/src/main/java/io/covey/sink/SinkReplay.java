@@ -1,6 +1,7 @@
 package io.covey.sink;
 
 import io.covey.broker.sink.SinkPort;
+import io.covey.deadletter.DeadLetterQueueId.Owner;
 import io.covey.deadletter.SinkQueueReplay;
 import io.covey.protocol.Message;
 import io.covey.rules.Rule;
@@ -25,14 +26,10 @@ final class SinkReplay extends SinkQueueReplay {
     private final SinkSettings sink;
     private final String dataId;
     private final LongSupplier random;
-    private final QueueEntries entries = new QueueEntries();
     private String source = "";
 
-    /** How many letters the step that waits for entries may move, or 0 if none waits. */
-    private long awaited;
-
     SinkReplay(SinkSettings sink, long max, SinkPort port, Sinks.Environment environment) {
-        super(port, QueueId.deadLettersOf(sink.name), max);
+        super(port, Owner.SINKS.named(sink.name), max, RECEIVE_MAXIMUM);
         this.sink = sink;
         this.dataId = environment.dataId().get();
         this.random = new SplittableRandom(environment.random().getAsLong())::nextLong;
@@ -44,26 +41,9 @@ final class SinkReplay extends SinkQueueReplay {
     }
 
     @Override
-    public void received(long sequence, Message message) {
-        entries.add(sequence, message);
-        if (awaited > 0) {
-            long remaining = awaited;
-            awaited = 0;
-            port.loop().atEndOfTurn(() -> move(remaining));
-        }
-    }
-
-    @Override
-    protected void move(long remaining) {
-        if (entries.size() > 0 && !result().isDone()) {
-            copy((int) Math.min(entries.size(), remaining));
-            return;
-        }
-        awaited = remaining;
-        open(RECEIVE_MAXIMUM);
-    }
-
-    private void copy(int count) {
+    protected void replay(int count) {
+        QueueEntries entries = new QueueEntries();
+        letters.stream().limit(count).forEach(letter -> entries.add(letter.sequence(), letter.message()));
         List<QueueEntries.Append> appends = new ArrayList<>(count);
         entries.copy(
                 count,
@@ -76,8 +56,7 @@ final class SinkReplay extends SinkQueueReplay {
                 },
                 (copied, rejection) -> {
                     appends.subList(0, copied).forEach(this::countOutcome);
-                    entries.acknowledge(copied, reader());
-                    moved(
+                    acknowledge(
                             copied,
                             rejection == null
                                     ? ""

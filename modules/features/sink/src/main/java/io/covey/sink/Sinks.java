@@ -6,6 +6,7 @@ import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.deadletter.DeadLetterMonitor;
 import io.covey.deadletter.DeadLetterQueue;
+import io.covey.deadletter.DeadLetterQueueId.Owner;
 import io.covey.targets.SinkExtensions;
 import java.util.Collections;
 import java.util.List;
@@ -74,7 +75,7 @@ public final class Sinks {
         environment
                 .deadLetters()
                 .configure(
-                        DeadLetterMonitor.Owner.SINKS,
+                        Owner.SINKS,
                         settings.stream()
                                 .collect(Collectors.toMap(
                                         each -> each.name, each -> each.selection.deadLetterBytesMax())));
@@ -212,7 +213,7 @@ public final class Sinks {
         }
         Supervisor running = supervisor;
         return new DeadLetterQueue(
-                QueueId.deadLettersOf(name),
+                Owner.SINKS.named(name),
                 () -> running == null ? null : node,
                 SinkLetters::ofSink,
                 (serving, max) -> Objects.requireNonNull(running).replay(sink.settings(), max));

@@ -10,8 +10,9 @@ import io.covey.bucket.tenant.SharedBacklog;
 import io.covey.bucket.tenant.TenantSizes;
 import io.covey.control.EventLoop;
 import io.covey.control.Placement;
-import io.covey.deadletter.DeadLetterMonitor;
 import io.covey.deadletter.DeadLetterQueue;
+import io.covey.deadletter.DeadLetterQueueId.Owner;
+import io.covey.deadletter.DeadLetterReplay;
 import io.covey.deadletter.ReplayResult;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -49,7 +50,7 @@ final class Supervisor {
     /** The groups that are stopping. The next group of the same sink waits, so that it does not repeat their writes. */
     private final Map<String, CompletableFuture<Void>> stopping = new TreeMap<>();
 
-    private final Map<String, SinkReplay> replays = new TreeMap<>();
+    private final DeadLetterReplay.Running replays = new DeadLetterReplay.Running();
     private final List<List<Result.SinkQueueList.Queue>> listings;
     private final boolean[] polling;
     private final Set<String> loggedOrphans = new HashSet<>();
@@ -99,7 +100,7 @@ final class Supervisor {
         CompletableFuture<Void> done = new CompletableFuture<>();
         loop.submit(() -> {
             stopped = true;
-            replays.values().forEach(replay -> replay.fail("this node has stopped serving"));
+            replays.stop();
             groups.forEach((name, group) -> stopping.put(name, group.stop()));
             groups.clear();
             var unused = CompletableFuture.allOf(stopping.values().toArray(CompletableFuture<?>[]::new))
@@ -115,16 +116,7 @@ final class Supervisor {
 
     /** Starts a replay of dead letters, unless this node is running one for the sink. Thread-safe. */
     CompletableFuture<ReplayResult> replay(SinkSettings sink, long max) {
-        SinkReplay replay = new SinkReplay(sink, max, port, environment);
-        loop.submit(() -> {
-            replays.values().removeIf(each -> each.result().isDone());
-            if (stopped) {
-                replay.fail("this node has stopped serving");
-            } else if (replay.startAfter(replays.get(sink.name))) {
-                replays.put(sink.name, replay);
-            }
-        });
-        return replay.result();
+        return replays.start(sink.name, new SinkReplay(sink, max, port, environment));
     }
 
     private void tick() {
@@ -187,12 +179,7 @@ final class Supervisor {
             return;
         }
         WorkerGroup group = groups.get(id.sink());
-        if (id.index() == QueueId.DEAD_LETTERS) {
-            SinkReplay replay = replays.get(id.sink());
-            if (replay != null) {
-                replay.reconcile(queue);
-            }
-        } else if (group != null) {
+        if (id.index() != QueueId.DEAD_LETTERS && group != null) {
             SinkWorker worker = group.worker(id.index());
             if (worker != null) {
                 worker.reconcile(queue);
@@ -271,8 +258,7 @@ final class Supervisor {
         DeadLetterLimit limit = sink.monitor().deadLetterLimit;
         boolean wasExceeded = limit.isExceeded();
         sink.monitor().admitDeadLetters(budget.admitsDeadLetters(bytes));
-        limit.update(
-                bytes, environment.deadLetters().measure(DeadLetterMonitor.Owner.SINKS, sink.settings().name, bytes));
+        limit.update(bytes, environment.deadLetters().measure(Owner.SINKS, sink.settings().name, bytes));
         if (limit.isExceeded() && !limit.drops() && (!wasExceeded || ticks % SAMPLE_POLLS == 0)) {
             String id = QueueId.deadLettersOf(sink.settings().name);
             node.command(id, new MaintenanceCommand.ReadQueue(id, false, DeadLetterQueue.LISTED_MAX), result -> {

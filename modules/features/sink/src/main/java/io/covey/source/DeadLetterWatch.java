@@ -4,6 +4,9 @@ import io.covey.broker.sink.SinkPort;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.Partitions;
 import io.covey.deadletter.DeadLetterMonitor;
+import io.covey.deadletter.DeadLetterQueueId;
+import io.covey.deadletter.DeadLetterQueueId.Owner;
+import io.covey.deadletter.DeadLetterReplay;
 import io.covey.deadletter.ReplayResult;
 import java.util.HashSet;
 import java.util.List;
@@ -26,7 +29,7 @@ final class DeadLetterWatch {
 
     private final SinkPort port;
     private final Sources.Environment environment;
-    private final Map<String, SourceReplay> replays = new TreeMap<>();
+    private final DeadLetterReplay.Running replays = new DeadLetterReplay.Running();
     private final Map<String, Long> orphans = new ConcurrentHashMap<>();
     private final Set<Integer> polling = new HashSet<>();
 
@@ -55,7 +58,7 @@ final class DeadLetterWatch {
     void stop() {
         port.loop().submit(() -> {
             stopped = true;
-            replays.values().forEach(replay -> replay.fail("this node has stopped serving"));
+            replays.stop();
         });
     }
 
@@ -66,16 +69,7 @@ final class DeadLetterWatch {
 
     /** Starts a replay, unless this node is running one for the source. Thread-safe. */
     CompletableFuture<ReplayResult> replay(Source source, long max) {
-        SourceReplay replay = new SourceReplay(source, max, port, environment);
-        port.loop().submit(() -> {
-            replays.values().removeIf(each -> each.result().isDone());
-            if (stopped) {
-                replay.fail("this node has stopped serving");
-            } else if (replay.startAfter(replays.get(source.settings().name))) {
-                replays.put(source.settings().name, replay);
-            }
-        });
-        return replay.result();
+        return replays.start(source.settings().name, new SourceReplay(source, max, port, environment));
     }
 
     private void schedule() {
@@ -96,7 +90,7 @@ final class DeadLetterWatch {
     }
 
     private int partitionOf(String source) {
-        return Partitions.ofClient(SourceLetters.queueOf(source), port.partitions());
+        return Partitions.ofClient(Owner.SOURCES.named(source).clientId(), port.partitions());
     }
 
     private void poll(int partition) {
@@ -111,9 +105,9 @@ final class DeadLetterWatch {
     private void listed(int partition, List<Result.SinkQueueList.Queue> queues) {
         Map<String, Result.SinkQueueList.Queue> bySource = new TreeMap<>();
         for (Result.SinkQueueList.Queue queue : queues) {
-            String name = SourceLetters.sourceOf(queue.id());
-            if (name != null && queue.messages() > 0) {
-                bySource.put(name, queue);
+            DeadLetterQueueId id = DeadLetterQueueId.ofClientId(queue.id());
+            if (id != null && id.owner() == Owner.SOURCES && queue.messages() > 0) {
+                bySource.put(id.name(), queue);
             }
         }
         sources.forEach((name, source) -> {
@@ -129,16 +123,12 @@ final class DeadLetterWatch {
     private void measure(Source source, Result.SinkQueueList.@Nullable Queue queue) {
         boolean full = environment
                 .deadLetters()
-                .measure(DeadLetterMonitor.Owner.SOURCES, source.settings().name, queue == null ? 0 : queue.bytes());
+                .measure(Owner.SOURCES, source.settings().name, queue == null ? 0 : queue.bytes());
         if (queue == null) {
             source.monitor().setDeadLetters(SourceStatus.DeadLetters.NONE);
             return;
         }
 
         source.monitor().setDeadLetters(new SourceStatus.DeadLetters(queue.messages(), queue.bytes(), full));
-        SourceReplay replay = replays.get(source.settings().name);
-        if (replay != null) {
-            replay.reconcile(queue);
-        }
     }
 }

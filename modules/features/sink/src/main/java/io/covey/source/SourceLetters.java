@@ -2,8 +2,6 @@ package io.covey.source;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.covey.broker.publish.SinkInput;
-import io.covey.bucket.model.SessionKind;
 import io.covey.deadletter.DeadLetter;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -22,24 +20,7 @@ final class SourceLetters {
     private static final int VERSION = 1;
     private static final int REASON_CHARS_MAX = 1_000;
 
-    /** Has more levels than the queues of sinks, which therefore ignore it. */
-    private static final String QUEUE_PREFIX = SessionKind.SINK_QUEUE.clientId(SinkInput.SOURCE_PREFIX);
-
-    private static final String QUEUE_SUFFIX = "/dead-letters";
-
     private SourceLetters() {}
-
-    /** Returns the client id of a source's dead-letter queue. */
-    static String queueOf(String source) {
-        return QUEUE_PREFIX + source + QUEUE_SUFFIX;
-    }
-
-    /** Returns the source whose dead-letter queue has this client id, or null. */
-    static @Nullable String sourceOf(String queue) {
-        return queue.startsWith(QUEUE_PREFIX) && queue.endsWith(QUEUE_SUFFIX)
-                ? queue.substring(QUEUE_PREFIX.length(), queue.length() - QUEUE_SUFFIX.length())
-                : null;
-    }
 
     /** Returns the letter of a failed step. The bucket sets its time. */
     static Message encode(Step step) {

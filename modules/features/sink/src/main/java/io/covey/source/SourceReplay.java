@@ -1,9 +1,8 @@
 package io.covey.source;
 
 import io.covey.broker.sink.SinkPort;
+import io.covey.deadletter.DeadLetterQueueId.Owner;
 import io.covey.deadletter.SinkQueueReplay;
-import io.covey.protocol.Message;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -19,16 +18,13 @@ final class SourceReplay extends SinkQueueReplay implements StepRunner.Listener 
 
     private final Source source;
     private final Sources.Environment environment;
-    private final ArrayDeque<Letter> letters = new ArrayDeque<>();
 
     private @Nullable StepRunner runner;
-    private boolean awaiting;
+
     private boolean failedAgain;
 
-    private record Letter(long sequence, Message message) {}
-
     SourceReplay(Source source, long max, SinkPort port, Sources.Environment environment) {
-        super(port, SourceLetters.queueOf(source.settings().name), max);
+        super(port, Owner.SOURCES.named(source.settings().name), max, RECEIVE_MAXIMUM);
         this.source = source;
         this.environment = environment;
     }
@@ -41,23 +37,8 @@ final class SourceReplay extends SinkQueueReplay implements StepRunner.Listener 
     }
 
     @Override
-    public void received(long sequence, Message message) {
-        letters.add(new Letter(sequence, message));
-        if (awaiting) {
-            awaiting = false;
-            port.loop().atEndOfTurn(() -> move(1));
-        }
-    }
-
-    @Override
-    protected void move(long remaining) {
-        awaiting = letters.isEmpty();
-        if (!open(RECEIVE_MAXIMUM) && !awaiting && !result().isDone()) {
-            replay(letters.element());
-        }
-    }
-
-    private void replay(Letter letter) {
+    protected void replay(int count) {
+        Letter letter = letters.element();
         Step stored = SourceLetters.decode(letter.message());
         if (stored == null) {
             fail("a dead letter has an unknown format version");
@@ -94,11 +75,9 @@ final class SourceReplay extends SinkQueueReplay implements StepRunner.Listener 
 
     @Override
     public void advanced(@Nullable Step next) {
-        if (next == null && !result().isDone()) {
-            long sequence = letters.remove().sequence();
-            reader().acknowledge(sequence, sequence);
+        if (next == null && !isDone()) {
             failed += failedAgain ? 1 : 0;
-            port.loop().submit(() -> moved(1, ""));
+            acknowledge(1, "");
         }
     }
 

@@ -3,6 +3,7 @@ package io.covey.source;
 import io.covey.broker.Node;
 import io.covey.deadletter.DeadLetterMonitor;
 import io.covey.deadletter.DeadLetterQueue;
+import io.covey.deadletter.DeadLetterQueueId.Owner;
 import io.covey.source.log.RecordLog;
 import io.covey.source.log.SourceStore;
 import java.util.ArrayList;
@@ -69,7 +70,7 @@ public final class Sources {
         environment
                 .deadLetters()
                 .configure(
-                        DeadLetterMonitor.Owner.SOURCES,
+                        Owner.SOURCES,
                         settings.stream()
                                 .collect(
                                         Collectors.toMap(each -> each.name, each -> each.policy.deadLetterBytesMax())));
@@ -201,7 +202,7 @@ public final class Sources {
         return source == null
                 ? null
                 : new DeadLetterQueue(
-                        SourceLetters.queueOf(name),
+                        Owner.SOURCES.named(name),
                         () -> serving,
                         SourceLetters::describe,
                         (incarnation, max) -> Objects.requireNonNull(current).replay(source, max));

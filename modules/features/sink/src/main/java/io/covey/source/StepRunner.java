@@ -7,6 +7,7 @@ import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.numbering.Derivation;
 import io.covey.bucket.numbering.Issuer;
 import io.covey.control.EventLoop;
+import io.covey.deadletter.DeadLetterQueueId.Owner;
 import io.covey.protocol.Message;
 import io.covey.protocol.pacing.Backoff;
 import java.util.ArrayDeque;
@@ -271,7 +272,7 @@ final class StepRunner {
     private void append(Step step) {
         long floor = step.number() >> Step.ROW_BITS << Step.ROW_BITS;
         port.append(
-                SourceLetters.queueOf(settings.name),
+                Owner.SOURCES.named(settings.name).clientId(),
                 List.of(SourceLetters.encode(step)),
                 new DeduplicationId(Derivation.DEAD_LETTER.of(issuer), incarnation, step.number(), floor),
                 rejection -> appended(step, rejection));

@@ -3,6 +3,7 @@ package io.covey.sink;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.deadletter.DeadLetterMonitor;
+import io.covey.deadletter.DeadLetterQueueId.Owner;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -40,13 +41,13 @@ class SinkBudgetTest {
     @Test
     void allDeadLettersWithoutALimitShareOneBudget() {
         DeadLetterMonitor monitor = new DeadLetterMonitor(() -> 2_400);
-        monitor.configure(DeadLetterMonitor.Owner.SINKS, Map.of("a", 0L));
-        assertThat(monitor.measure(DeadLetterMonitor.Owner.SINKS, "a", 299)).isFalse();
-        monitor.configure(DeadLetterMonitor.Owner.SOURCES, Map.of("a", 0L));
-        monitor.configure(DeadLetterMonitor.Owner.BRIDGES, Map.of("a", 0L));
-        monitor.configure(DeadLetterMonitor.Owner.GROUPS, Map.of("a", 100L));
+        monitor.configure(Owner.SINKS, Map.of("a", 0L));
+        assertThat(monitor.measure(Owner.SINKS, "a", 299)).isFalse();
+        monitor.configure(Owner.SOURCES, Map.of("a", 0L));
+        monitor.configure(Owner.BRIDGES, Map.of("a", 0L));
+        monitor.configure(Owner.GROUPS, Map.of("a", 100L));
 
-        for (DeadLetterMonitor.Owner owner : DeadLetterMonitor.Owner.values()) {
+        for (Owner owner : Owner.values()) {
             assertThat(monitor.measure(owner, "a", 99)).isFalse();
             assertThat(monitor.measure(owner, "a", 100)).isTrue();
         }

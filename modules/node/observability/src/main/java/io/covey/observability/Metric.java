@@ -74,8 +74,7 @@ public enum Metric {
             "messages that a bridge has neither forwarded nor kept as dead letters",
             "`refused`: rejected permanently. `too_large`: above the remote broker's limit. `unacknowledged`:"
                     + " the remote broker closed the connection or never responded. `invalid`: the mapped topic is"
-                    + " invalid. `no_rule`: queued under earlier rules. `dead_letters_full`: the dead-letter queue was"
-                    + " at its limit. `expired`: expired during retries. `slow`: QoS 0 that the remote"
+                    + " invalid. `no_rule`: queued under earlier rules. `expired`: expired during retries. `slow`: QoS 0 that the remote"
                     + " broker did not read in time. `loop` (returned to this cluster) and `duplicate` (overlapping"
                     + " rules) are not losses.",
             "bridge",

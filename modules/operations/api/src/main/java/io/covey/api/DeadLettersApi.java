@@ -17,6 +17,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The routes that list, purge and replay dead letters. */
 public final class DeadLettersApi {
+    public static final Endpoint<Void, DeadLetterQueueList> LIST = Endpoint.get("/api/v1/dead-letters")
+            .id("getDeadLetters")
+            .summary("List the queues that have dead letters")
+            .build(Void.class, DeadLetterQueueList.class);
+
+    public static final DeadLetterEndpoints OF_QUEUES =
+            declare("queue", "/api/v1/dead-letters/{name}", "DeadLettersName");
+
     public static final DeadLetterEndpoints OF_SINKS = declare("sink", "Sinks");
     public static final DeadLetterEndpoints OF_SOURCES = declare("source", "Sources");
     public static final DeadLetterEndpoints OF_BRIDGES = declare("bridge", "Bridges");
@@ -26,9 +34,10 @@ public final class DeadLettersApi {
     private DeadLettersApi() {}
 
     /**
-     * The routes that sinks and bridges have in common.
+     * The routes of one dead-letter queue.
      *
-     * @param owner {@code sink} or {@code bridge}
+     * @param owner what the path names: a {@code queue}, or the {@code sink}, {@code source}, {@code bridge} or {@code
+     *     group} that has it
      */
     public record DeadLetterEndpoints(
             String owner,
@@ -37,8 +46,10 @@ public final class DeadLettersApi {
             Endpoint<ReplayRequest, Replayed> replay) {}
 
     private static DeadLetterEndpoints declare(String owner, String idPart) {
-        String path = "/api/v1/" + owner + "s/{name}/dead-letters";
-        String id = idPart + "NameDeadLetters";
+        return declare(owner, "/api/v1/" + owner + "s/{name}/dead-letters", idPart + "NameDeadLetters");
+    }
+
+    private static DeadLetterEndpoints declare(String owner, String path, String id) {
         String notFound = "The " + owner + " does not exist";
         return new DeadLetterEndpoints(
                 owner,
@@ -61,13 +72,23 @@ public final class DeadLettersApi {
                         .build(PurgeRequest.class, Purged.class),
                 Endpoint.post(path + "/replay")
                         .id("post" + id + "Replay")
-                        .summary("Append the dead letters of a " + owner + " to its queues again")
+                        .summary("Send the dead letters of a " + owner + " to their receivers again")
                         .description("One request replays for about 8 seconds. If remaining is above 0, repeat it"
                                 + " with that number as limit. A failure has status 503, with replayed and remaining"
                                 + " beside error.")
                         .error(404, notFound)
                         .build(ReplayRequest.class, Replayed.class));
     }
+
+    /** The response of {@link #LIST}. */
+    public record DeadLetterQueueList(
+            @Doc("sorted by name") List<DeadLetterQueueView> queues,
+            @Doc("whether there are more queues than one response lists") boolean truncated,
+            Missing missing) {}
+
+    /** An element of {@link DeadLetterQueueList#queues}. */
+    public record DeadLetterQueueView(
+            @Doc("such as sinks.archive or groups.jobs") String name, long deadLetters, long bytes) {}
 
     /** The request of {@link DeadLetterEndpoints#list}. */
     public record DeadLetterQuery(
@@ -78,16 +99,21 @@ public final class DeadLettersApi {
 
     /** The response of {@link DeadLetterEndpoints#list}. */
     public record DeadLetterList(
-            @Doc("a row that this release cannot read has only failedAt and reason") List<DeadLetterView> deadLetters,
+            @Doc("a row that this release cannot read has only failedAt, reason and receivers")
+                    List<DeadLetterView> deadLetters,
             @Doc("the number of all dead letters, listed or not") long total,
             @Doc("whether their size has ended the list before limit: about 8 MiB, or 1 MiB from disk or of a bridge")
                     boolean truncated) {}
 
     /** An element of {@link DeadLetterList#deadLetters}. */
     public record DeadLetterView(
-            @Doc("when the row became a dead letter (RFC 3339); absent for a bridge") @OmitIfNull @Nullable
+            @Doc("when it became a dead letter (RFC 3339); absent for a letter that a bridge of 0.5 has stored")
+                    @OmitIfNull
+                    @Nullable
                     Instant failedAt,
             @PayloadData(PayloadData.HIDDEN) String reason,
+            @Doc("the tenant of the topic") @OmitIfNull @Nullable String tenant,
+            @Doc("where a replay sends it") @OmitIfNull @Nullable String receivers,
             @Doc("the publisher or, for a group, the member of the last delivery; empty if it is unknown")
                     @OmitIfNull
                     @Nullable

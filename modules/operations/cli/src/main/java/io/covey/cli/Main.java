@@ -12,6 +12,7 @@ import io.covey.cli.operator.BanCommand;
 import io.covey.cli.operator.ClientCommands;
 import io.covey.cli.operator.ClusterCommands;
 import io.covey.cli.operator.DashboardCommand;
+import io.covey.cli.operator.DeadLettersCommand;
 import io.covey.cli.operator.DelayedPublishCommand;
 import io.covey.cli.operator.DrainCommand;
 import io.covey.cli.operator.GroupsCommand;
@@ -78,6 +79,7 @@ public final class Main {
             SessionsCommand.class,
             SinksCommand.class,
             SourcesCommand.class,
+            DeadLettersCommand.class,
             StatusCommands.BridgesCommand.class,
             ClientCommands.ClientsCommand.class,
             ClientCommands.ClientCommand.class,

@@ -8,7 +8,6 @@ import io.covey.broker.tenant.TenantReport;
 import io.covey.bucket.Bucket;
 import io.covey.config.MqttKeys;
 import io.covey.config.TenantKeys;
-import io.covey.deadletter.DeadLetterQueue;
 import io.covey.local.ProcessClock;
 import io.covey.management.cluster.Drain;
 import io.covey.management.query.ClusterTime;
@@ -128,7 +127,6 @@ final class CoveyServer {
                     node.running,
                     incarnations,
                     new ManagedBridges(node.settings.nodeName(), () -> node.bridges),
-                    this::deadLettersOfBridge,
                     new NodeBackup(node.settings.partitions(), node.backend, node.running)));
         }
     }
@@ -192,11 +190,6 @@ final class CoveyServer {
         node.close();
         node.environment.logProgress("stopped; node=" + node.settings.nodeName());
         ended.countDown();
-    }
-
-    private @Nullable DeadLetterQueue deadLettersOfBridge(String name) {
-        NodeBridges opened = node.bridges;
-        return opened == null ? null : opened.deadLetterQueue(name);
     }
 
     private Authenticator withFlappingThrottle(Authenticator authenticator) {

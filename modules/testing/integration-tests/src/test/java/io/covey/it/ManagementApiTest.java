@@ -178,6 +178,11 @@ class ManagementApiTest {
                 200 POST /sinks/copy/pause
                 200 POST /sinks/copy/resume
                 200 DELETE /configuration?key=sinks.copy
+                200 GET /dead-letters
+                200 GET /dead-letters/sinks.copy
+                200 POST /dead-letters/sinks.copy/replay
+                200 DELETE /dead-letters/sinks.copy
+                404 GET /dead-letters/copy
                 200 POST /sinks/copy/dead-letters/replay
                 200 DELETE /sinks/copy/dead-letters
                 404 GET /sinks/none

@@ -9,6 +9,8 @@ import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.deadletter.MessageLetter;
+import io.covey.bucket.model.SessionKind;
 import io.covey.protocol.Message;
 import io.covey.protocol.topic.Namespace;
 import java.util.ArrayList;
@@ -77,13 +79,25 @@ public final class MoveDelivery {
      */
     private static List<SpilledEntry> forTarget(OutboxEffect.MoveMessages move) {
         List<SpilledEntry> entries = new ArrayList<>();
+        boolean ofDeadLetters = SessionKind.of(move.from()) == SessionKind.BRIDGE_DEAD_LETTERS;
         for (SpilledEntry entry : move.entries()) {
+            Message own = ofDeadLetters ? unwrap(entry.message()) : entry.message();
             Message message = Namespace.isScoped(move.from())
-                    ? entry.message()
-                    : Namespace.containing(move.to()).message(entry.message());
+                    ? own
+                    : Namespace.containing(move.to()).message(own);
             int[] ids = entries.size() < move.inFlight().size() ? entry.subscriptionIds() : NO_IDS;
             entries.add(new SpilledEntry(message, ChunkFormat.flagsOf(entry.qos(), entry.retain(), false, 0), ids, 0));
         }
         return entries;
+    }
+
+    /** Returns the message in a dead letter. Its new time gives it another deduplication id if it fails again. */
+    private static Message unwrap(Message stored) {
+        MessageLetter letter = MessageLetter.decode(stored);
+        return letter == null
+                ? stored
+                : MessageLetter.forReplay(
+                        letter.message(),
+                        Math.max(stored.publishedAtMillis(), letter.message().publishedAtMillis() + 1));
     }
 }

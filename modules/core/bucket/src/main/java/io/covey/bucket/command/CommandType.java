@@ -67,6 +67,7 @@ public enum CommandType {
     DECLARE_GROUP(79),
     UNDECLARE_GROUP(80),
     STORE_DEAD_LETTER(81),
+    APPEND_DEAD_LETTER(43),
     REPLAY_DEAD_LETTERS(82),
     CHECK_CLAIM(83),
     EVICT_MESSAGES(96),
@@ -276,6 +277,7 @@ public enum CommandType {
             case RANK_SLICE -> MaintenanceCommand.RankSlice.read(in);
             case READ_TENANTS -> MaintenanceCommand.ReadTenants.read(in);
             case TRIM_TENANT -> MaintenanceCommand.TrimTenant.read(in);
+            case APPEND_DEAD_LETTER -> DeclarationCommand.AppendDeadLetter.read(in);
             case PURGE_TENANT_LETTERS -> MaintenanceCommand.PurgeTenantLetters.read(in, tag);
             case START_MOVE -> MaintenanceCommand.StartMove.read(in);
             case APPEND_MOVED -> MaintenanceCommand.AppendMoved.read(in);

@@ -1,14 +1,17 @@
 package io.covey.bucket.command;
 
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
+import io.covey.protocol.Message;
 import io.covey.protocol.topic.TopicFilters;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
-/** A command for a declared group or its dead letters. */
+/** A command for a declared group, or for dead letters. */
 public sealed interface DeclarationCommand extends Command.SharedBase {
 
     /**
@@ -139,6 +142,47 @@ public sealed interface DeclarationCommand extends Command.SharedBase {
         static ReplayDeadLetters read(ByteReader in) {
             return new ReplayDeadLetters(
                     in.string(), in.string(), in.varLong(), ListCodec.read(in, GroupDeadLetter::read));
+        }
+    }
+
+    /**
+     * Appends an encoded {@code MessageLetter} to a dead-letter queue. Returns {@link Result.Done}, {@link
+     * Result.QuotaExceeded}, or {@link Result.Fenced} if the queue of a bridge does not exist.
+     *
+     * @param origin for a bridge, see {@link DeduplicationId#ofQueuedMessage}
+     * @param bytesMax the size from which the queue rejects letters
+     */
+    record AppendDeadLetter(String queue, Message letter, @Nullable DeduplicationId origin, long bytesMax)
+            implements DeclarationCommand {
+        @Override
+        public long sizeBytes() {
+            return BYTES + letter.sizeBytes();
+        }
+
+        @Override
+        public CommandType type() {
+            return CommandType.APPEND_DEAD_LETTER;
+        }
+
+        @Override
+        public int formatMin() {
+            return FormatVersion.DEAD_LETTERS;
+        }
+
+        @Override
+        public List<byte[]> addLargePayloads(List<byte[]> found) {
+            return letter.addIfLarge(found);
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            letter.write(out.string(queue));
+            DeduplicationId.write(origin, out);
+            out.varLong(bytesMax);
+        }
+
+        static AppendDeadLetter read(ByteReader in) {
+            return new AppendDeadLetter(in.string(), Message.read(in), DeduplicationId.read(in), in.varLong());
         }
     }
 }

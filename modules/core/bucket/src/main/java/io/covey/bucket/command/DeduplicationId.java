@@ -5,6 +5,7 @@ import io.covey.bucket.numbering.Issuer;
 import io.covey.bucket.numbering.TimeScale;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
+import io.covey.protocol.Message;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record DeduplicationId(String source, long incarnation, long number, long floor) {
     private static final String LOCK_SOURCE = Issuer.LOCK.source("");
+
+    /** Bounds the records that {@link #ofQueuedMessage} causes for one session. */
+    private static final int QUEUED_SOURCES = 1_024;
 
     /** Returns whether an outbox or QoS 2 number is on the scale {@link TimeScale#PUBLISH}. */
     public static boolean isTimed(long number) {
@@ -73,6 +77,16 @@ public record DeduplicationId(String source, long incarnation, long number, long
     /** Returns the issuer of a publish, or {@link Issuer#NONE} for a null id or one with a derived prefix. */
     public static Issuer issuerOf(@Nullable DeduplicationId origin) {
         return origin == null ? Issuer.NONE : Issuer.at(origin.source, 0);
+    }
+
+    /**
+     * Returns the id of a message in flight to a session. Its sequence changes when the client reconnects, but its Packet
+     * Identifier does not. The incarnation is a hash, so a target compares it only with the latest one of the same source.
+     */
+    public static DeduplicationId ofQueuedMessage(String clientId, int packetId, Message message) {
+        long hash = (MessageFingerprint.of(message) * 31 + message.publishedAtMillis()) * 65_537 + packetId;
+        String source = Issuer.QUEUE.source(clientId + "#" + packetId % QUEUED_SOURCES);
+        return new DeduplicationId(source, hash & Long.MAX_VALUE, 0, 1);
     }
 
     /** Returns the origin of an outbox entry of a partition. */

@@ -135,6 +135,14 @@ public final class DeduplicationTable {
                 || seen.contains(origin.number());
     }
 
+    /** Removes the record of a source whose incarnations have no order, unless it is that of this id. */
+    public void removeOtherIncarnation(DeduplicationId origin) {
+        SourceRecord seen = find(origin.source());
+        if (seen != null && seen.incarnation != origin.incarnation()) {
+            remove(origin.source());
+        }
+    }
+
     /** Returns whether the publish is below its source's low watermark, so that an attempt has completed. */
     public boolean isFinished(DeduplicationId origin) {
         SourceRecord seen = find(origin.source());

@@ -39,6 +39,9 @@ public final class FormatVersion {
     /** A retained message stays tracked in its store, and a receipt can have the reason {@code retained}. */
     public static final int RETAINED_RECEIPTS = 15;
 
+    /** A dead letter can hold any MQTT message with its reason, and has a deduplication id. */
+    public static final int DEAD_LETTERS = 15;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 15;
 

@@ -172,6 +172,46 @@ public final class SinkQueues {
         return EmptyResults.DONE;
     }
 
+    /** Stores a letter of a bridge or a validation, with the current time. */
+    public Result appendDeadLetter(DeclarationCommand.AppendDeadLetter append, long owner, long nowMillis) {
+        boolean ofBridge = SessionKind.of(append.queue()) != SessionKind.SINK_QUEUE;
+        DeduplicationId origin = append.origin();
+        if (origin != null && ofBridge) {
+            origins.removeOtherIncarnation(origin);
+        }
+        if (origin != null && origins.isDuplicate(origin)) { // [exactly once]
+            return EmptyResults.DONE;
+        }
+        SessionState session =
+                ofBridge ? sessions.find(append.queue()) : sessions.sinkQueue(append.queue(), owner, nowMillis);
+        DurableState durable = session == null ? null : session.durable();
+        if (durable == null) {
+            return EmptyResults.FENCED;
+        }
+        QuotaReason quotaReason = durable.queue().bytes() >= append.bytesMax()
+                ? QuotaReason.QUEUE
+                : memoryAccount.checkMessageQuota(append.sizeBytes());
+        if (quotaReason != null) {
+            memoryAccount.countRejected();
+            return new Result.QuotaExceeded(quotaReason);
+        }
+        if (origin != null) {
+            origins.record(origin, nowMillis);
+        }
+        Message letter = append.letter();
+        RefCountedMessage held = new RefCountedMessage(new Message(
+                letter.topic(),
+                letter.payload(),
+                letter.qos(),
+                letter.retain(),
+                letter.properties(),
+                nowMillis,
+                letter.expiresAtMillis()));
+        durable.queue().add(new QueuedMessage(held, letter.qos(), false, NO_IDS), 0);
+        sessions.reschedule(durable.session());
+        return EmptyResults.DONE;
+    }
+
     public void raiseFloor(Command.AdvanceWatermark advance, long nowMillis) {
         String source = Derivation.SINK.of(advance.source());
         origins.raiseFloor(new Command.AdvanceWatermark(source, advance.incarnation(), advance.floor()), nowMillis);

@@ -12,6 +12,8 @@ import io.covey.bucket.model.GroupClaim;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.Will;
 import io.covey.bucket.model.event.ClientEvent;
+import io.covey.protocol.Message;
+import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
 import io.covey.protocol.Sender;
 import io.covey.routing.RouteRequest;
@@ -217,6 +219,11 @@ final class CommandSamples extends Samples<Command> {
         add(new MaintenanceCommand.TrimTenant("acme", 301, 302));
         add(new MaintenanceCommand.DeleteTenant("acme"));
         add(new MaintenanceCommand.PurgeTenantLetters("queue", "acme", 301, false));
+        add(new DeclarationCommand.AppendDeadLetter(
+                "queue",
+                new Message("t", new byte[] {1}, QoS.AT_LEAST_ONCE, true, Properties.EMPTY, 0, Message.NEVER),
+                new DeduplicationId("source", 1, 2, 3),
+                301));
         add("restamps", new MaintenanceCommand.PurgeTenantLetters("queue", "acme", 301, true));
     }
 

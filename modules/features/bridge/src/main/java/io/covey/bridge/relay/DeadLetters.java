@@ -6,7 +6,11 @@ import io.covey.bridge.runtime.BridgeLog;
 import io.covey.bridge.settings.BridgeSettings;
 import io.covey.bridge.settings.Credentials;
 import io.covey.bucket.command.Command;
+import io.covey.bucket.command.DeclarationCommand;
+import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.deadletter.MessageLetter;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.SessionKind;
 import io.covey.protocol.Delivery;
@@ -28,6 +32,9 @@ public final class DeadLetters implements LocalSession.Listener {
     private static final long RETRY_MICROS = 200_000;
     private static final int[] NO_SUBSCRIPTION_IDS = {};
 
+    /** Only the budget limits the queue, so that it drops nothing. */
+    private static final QueueLimits UNLIMITED = new QueueLimits(2_000_000_000, 1L << 50, 0);
+
     private final BridgeSettings settings;
     private final Credentials credentials;
     private final BridgeEnvironment environment;
@@ -36,10 +43,11 @@ public final class DeadLetters implements LocalSession.Listener {
     private boolean writing;
     private boolean overBudget;
 
-    /** Whether the session has been opened with the current queue limits. */
+    /** Whether the session has been opened, which removes the limits that an earlier release has given it. */
     private boolean created;
 
-    private record DeadLetter(Delivery delivery, BridgeEvents.Drop reason, String detail, Runnable stored) {}
+    private record DeadLetter(
+            Delivery delivery, int packetId, BridgeEvents.Drop reason, String detail, Runnable stored) {}
 
     DeadLetters(BridgeSettings settings, Credentials bridge, BridgeEnvironment environment, BridgeLog log) {
         this.settings = settings;
@@ -58,8 +66,8 @@ public final class DeadLetters implements LocalSession.Listener {
      *
      * @param stored runs later, when the message may leave the bridge's own queue
      */
-    void add(Delivery delivery, BridgeEvents.Drop reason, String detail, Runnable stored) {
-        pending.add(new DeadLetter(delivery, reason, detail, stored));
+    void add(Delivery delivery, int packetId, BridgeEvents.Drop reason, String detail, Runnable stored) {
+        pending.add(new DeadLetter(delivery, packetId, reason, detail, stored));
         if (!writing) {
             writing = true;
             environment.loop().submit(this::write);
@@ -82,9 +90,7 @@ public final class DeadLetters implements LocalSession.Listener {
         } else if (created) {
             describe(this::enqueue);
         } else {
-            QueueLimits own = settings.queue();
-            new LocalSession(environment.loop(), new QueueLimits(own.messagesMax(), own.bytesMax(), 0), this)
-                    .open(environment.cluster(), credentials, 1);
+            new LocalSession(environment.loop(), UNLIMITED, this).open(environment.cluster(), credentials, 1);
         }
     }
 
@@ -131,76 +137,57 @@ public final class DeadLetters implements LocalSession.Listener {
             return;
         }
         List<DeadLetter> batch = pending.stream().limit(BATCH_MESSAGES_MAX).toList();
-        List<Command.EnqueueRetained.Item> items =
-                batch.stream().map(DeadLetters::item).toList();
-        environment.command(clientId(), new Command.EnqueueRetained(clientId(), before.epoch(), items), result -> {
-            if (!(result instanceof Result.Dispatched)) {
-                retry();
-                return;
-            }
-            for (DeadLetter letter : batch) {
-                pending.removeIf(each -> each.stored == letter.stored);
-                letter.stored.run();
-            }
-            environment.command(clientId(), new Command.DescribeSession(clientId()), after -> {
-                report(batch, before, sessionOf(after));
-                write();
+        int[] open = {batch.size()};
+        boolean[] rejected = {false};
+        for (DeadLetter letter : batch) {
+            environment.command(clientId(), command(letter, before.epoch()), result -> {
+                if (result instanceof Result.Done || result instanceof Result.Dispatched) {
+                    stored(letter);
+                } else {
+                    rejected[0] = true;
+                }
+                if (--open[0] == 0 && rejected[0]) {
+                    retry();
+                } else if (open[0] == 0) {
+                    write();
+                }
             });
-        });
+        }
+    }
+
+    private Command command(DeadLetter letter, long epoch) {
+        Delivery delivery = letter.delivery;
+        Message message =
+                MessageLetter.forReplay(delivery.message(), delivery.message().publishedAtMillis());
+        if (environment.format().getAsInt() < FormatVersion.DEAD_LETTERS) {
+            return new Command.EnqueueRetained(
+                    clientId(),
+                    epoch,
+                    List.of(new Command.EnqueueRetained.Item(message, delivery.qos(), false, NO_SUBSCRIPTION_IDS)));
+        }
+        return new DeclarationCommand.AppendDeadLetter(
+                clientId(),
+                new MessageLetter(letter.detail, message).encode(delivery.qos(), message.expiresAtMillis()),
+                DeduplicationId.ofQueuedMessage(clientId(), letter.packetId, message),
+                Long.MAX_VALUE);
     }
 
     private static Result.@Nullable SessionDescription sessionOf(@Nullable Result result) {
         return result instanceof Result.SessionDescribed found ? found.session() : null;
     }
 
-    /** Logs each message. A full queue drops its oldest or the new message, depending on the overflow policy. */
-    private void report(
-            List<DeadLetter> batch, Result.SessionDescription before, Result.@Nullable SessionDescription after) {
-        long dropped = after == null
-                ? 0
-                : after.queue().droppedByLimit() - before.queue().droppedByLimit();
-        String statement = dropped > 0
-                ? "bridge offered a message to its full dead-letter queue"
-                : "bridge moved a message to its dead-letter queue";
-        batch.forEach(letter -> report(letter, statement));
-        reportOverflow(dropped);
-    }
-
-    /** Clears RETAIN, since a replay must not replace a newer retained message. Reconciliation sends the current one. */
-    private static Command.EnqueueRetained.Item item(DeadLetter letter) {
-        Message message = letter.delivery.message();
-        Message plain = new Message(
-                message.topic(),
-                message.payload(),
-                message.qos(),
-                false,
-                message.properties(),
-                message.publishedAtMillis(),
-                message.expiresAtMillis());
-        return new Command.EnqueueRetained.Item(plain, letter.delivery.qos(), false, NO_SUBSCRIPTION_IDS);
-    }
-
-    private void report(DeadLetter letter, String statement) {
+    private void stored(DeadLetter letter) {
+        pending.removeIf(each -> each.stored == letter.stored);
+        letter.stored.run();
         Message message = letter.delivery.message();
         log.countDeadLetter(letter.reason);
         log.warn(
-                statement,
+                "bridge moved a message to its dead-letter queue",
                 BridgeLog.MESSAGE_LINES,
                 () -> "topic=" + BridgeLog.printable(message.topic()) + " qos="
                         + letter.delivery.qos().value()
                         + " payloadBytes=" + message.payload().length + " reason=" + BridgeLog.label(letter.reason)
-                        + "; " + letter.detail + "; inspect with: covey bridges " + settings.name()
-                        + " --dead-letters, and resend with --replay");
-    }
-
-    private void reportOverflow(long dropped) {
-        for (long i = 0; i < dropped; i++) {
-            log.count(true, BridgeEvents.Drop.DEAD_LETTERS_FULL);
-            log.warn(
-                    "bridge dropped a message from its full dead-letter queue",
-                    1,
-                    () -> "queue=" + clientId() + "; replay or purge it, or raise bridges." + settings.name()
-                            + ".queue-messages and .queue-bytes");
-        }
+                        + "; " + letter.detail + "; inspect with: covey dead-letters bridges." + settings.name()
+                        + ", and resend with --replay");
     }
 }

@@ -523,7 +523,7 @@ final class OutgoingRelay implements RepairSender {
             context.log.dropped(true, reason, message.topic(), detail);
             loop.atEndOfTurn(done);
         } else {
-            deadLetters.add(transfer.original, reason, detail, done);
+            deadLetters.add(transfer.original, transfer.packetId, reason, detail, done);
         }
     }
 

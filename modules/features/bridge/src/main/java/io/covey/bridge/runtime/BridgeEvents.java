@@ -21,9 +21,7 @@ public interface BridgeEvents {
         /** The message expired while the remote broker was rejecting messages or not reading. */
         EXPIRED,
         /** The message had QoS 0, and the remote broker is a slow consumer. */
-        SLOW,
-        /** The dead-letter queue was at its limit. */
-        DEAD_LETTERS_FULL
+        SLOW
     }
 
     /** Reports that the bridge has connected to or disconnected from its remote broker. */

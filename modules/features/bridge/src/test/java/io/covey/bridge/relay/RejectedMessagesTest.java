@@ -8,6 +8,7 @@ import io.covey.bridge.runtime.BridgeEvents;
 import io.covey.bridge.runtime.BridgeLog;
 import io.covey.bridge.settings.BridgeSettings;
 import io.covey.broker.operator.QueueMove;
+import io.covey.bucket.deadletter.MessageLetter;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.protocol.Properties;
 import io.covey.protocol.ProtocolVersion;
@@ -284,8 +285,10 @@ class RejectedMessagesTest {
         assertThat(model.deadLettered).isEqualTo(Map.of(BridgeEvents.Drop.INVALID, 1));
     }
 
-    @Test
-    void aFullDeadLetterQueueIsLoggedAndDoesNotStopTheBridge() {
+    @ParameterizedTest
+    @ValueSource(ints = {14, 15})
+    void theLimitOfTheBridgesQueueDropsNoDeadLetter(int format) {
+        model.format = format;
         model.queue = new QueueLimits(3, 0, 0);
         remote.onPublish = packet -> packet.topic().equals("x/bad") ? ReasonCode.NOT_AUTHORIZED : ReasonCode.SUCCESS;
         model.start("x/# out 1");
@@ -295,11 +298,27 @@ class RejectedMessagesTest {
         }
 
         assertThat(remote.payloads()).containsExactly("good");
-        assertThat(model.deadLetters()).hasSize(3);
-        assertThat(model.dropped).isEqualTo(Map.of(BridgeEvents.Drop.DEAD_LETTERS_FULL, 1));
-        assertThat(model.log())
-                .contains("WARN bridge offered a message to its full dead-letter queue")
-                .contains("WARN bridge dropped a message from its full dead-letter queue");
+        assertThat(model.deadLetters()).hasSize(4);
+        assertThat(model.dropped).isEmpty();
+        assertThat(model.cluster.queue(BridgeModel.DEAD_LETTERS))
+                .as("0.5 reads only plain messages")
+                .allMatch(entry -> (MessageLetter.decode(entry) == null) == (format == 14));
+    }
+
+    @Test
+    void aDeadLetterHasItsReasonAndIsStoredAgainAfterAFailedReplay() {
+        remote.onPublish = packet -> ReasonCode.NOT_AUTHORIZED;
+        model.start("x/# out 1").publishNumbers("x/a", 1, 1);
+        model.time.pass(5);
+
+        model.cluster.node().moveQueue(BridgeModel.DEAD_LETTERS, BridgeModel.SESSION, moved -> {});
+        model.time.pass(5);
+
+        assertThat(remote.packets(Publish.class)).hasSize(2);
+        assertThat(model.cluster.queue(BridgeModel.DEAD_LETTERS))
+                .map(MessageLetter::decode)
+                .singleElement()
+                .satisfies(letter -> assertThat(letter.reason()).contains("0x87"));
     }
 
     @Test

@@ -50,7 +50,7 @@ public final class GroupsCommand extends AdminCommand {
     boolean force;
 
     @Mixin
-    DeadLetterOptions deadLetters = new DeadLetterOptions();
+    DeadLettersCommand.Options deadLetters = new DeadLettersCommand.Options();
 
     private final Map<String, String> settings = new LinkedHashMap<>();
 

@@ -53,7 +53,7 @@ public final class SinksCommand extends AdminCommand {
     String skip;
 
     @Mixin
-    DeadLetterOptions deadLetters = new DeadLetterOptions();
+    DeadLettersCommand.Options deadLetters = new DeadLettersCommand.Options();
 
     @Override
     public Integer call() throws InterruptedException {

@@ -57,7 +57,7 @@ public final class SourcesCommand extends AdminCommand {
     String continueFrom;
 
     @Mixin
-    DeadLetterOptions deadLetters = new DeadLetterOptions();
+    DeadLettersCommand.Options deadLetters = new DeadLettersCommand.Options();
 
     @Override
     public Integer call() throws InterruptedException {

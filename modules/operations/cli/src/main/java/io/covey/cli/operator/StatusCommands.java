@@ -209,7 +209,7 @@ public final class StatusCommands {
         boolean test;
 
         @Mixin
-        DeadLetterOptions deadLetters = new DeadLetterOptions();
+        DeadLettersCommand.Options deadLetters = new DeadLettersCommand.Options();
 
         @Override
         public Integer call() throws InterruptedException {

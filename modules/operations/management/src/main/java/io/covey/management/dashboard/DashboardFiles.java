@@ -88,6 +88,7 @@ public final class DashboardFiles {
             "integration/rule-tester.js",
             "integration/section-form.js",
             "integration/sinks.js",
+            "integration/dead-letters.js",
             "integration/sources.js",
             "clients/tenants.js",
             "integration/validations.js",

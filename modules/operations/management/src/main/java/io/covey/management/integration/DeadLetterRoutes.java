@@ -4,19 +4,28 @@ import io.covey.api.DeadLettersApi;
 import io.covey.api.DeadLettersApi.DeadLetterEndpoints;
 import io.covey.api.DeadLettersApi.DeadLetterList;
 import io.covey.api.DeadLettersApi.DeadLetterQuery;
+import io.covey.api.DeadLettersApi.DeadLetterQueueList;
+import io.covey.api.DeadLettersApi.DeadLetterQueueView;
 import io.covey.api.DeadLettersApi.DeadLetterView;
 import io.covey.api.DeadLettersApi.PurgeRequest;
 import io.covey.api.DeadLettersApi.Purged;
 import io.covey.api.DeadLettersApi.ReplayRequest;
 import io.covey.api.DeadLettersApi.Replayed;
+import io.covey.api.Missing;
 import io.covey.api.confirm.Confirmation;
 import io.covey.api.confirm.Effect;
+import io.covey.bucket.command.Result;
+import io.covey.bucket.command.SessionFilter;
 import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.SessionKind;
 import io.covey.deadletter.DeadLetter;
 import io.covey.deadletter.DeadLetterException;
 import io.covey.deadletter.DeadLetterQueue;
+import io.covey.deadletter.DeadLetterQueueId;
+import io.covey.deadletter.DeadLetterQueueId.Owner;
 import io.covey.management.audit.AuditLog;
 import io.covey.management.confirm.Counts;
+import io.covey.management.confirm.Page;
 import io.covey.management.confirm.Removal;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
@@ -31,70 +40,129 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The routes that list, replay and purge the dead letters of sinks, bridges or groups. */
+/** The routes that list, replay and purge dead letters. Confined to the management event loop. */
 public final class DeadLetterRoutes implements Routes {
     private static final int BAD_REQUEST = 400;
     private static final int NOT_FOUND = 404;
+    private static final int QUERY_MILLIS_MAX = 3_000;
 
-    private final DeadLetterEndpoints endpoints;
     private final RunningBroker broker;
-    private final Queues queues;
+    private final Function<String, @Nullable DeadLetterQueue> sinks;
+    private final Function<String, @Nullable DeadLetterQueue> sources;
+    private final GroupDirectory groups;
+    private final Supplier<Collection<String>> bridges;
 
-    /** Finds the dead-letter queues. */
-    public interface Queues {
-        /** Returns the queue of a sink, bridge or group, or null if this node has none of that name. */
-        @Nullable
-        DeadLetterQueue named(String name);
-    }
-
-    private DeadLetterRoutes(DeadLetterEndpoints endpoints, RunningBroker broker, Queues queues) {
-        this.endpoints = endpoints;
+    /** @param bridges returns the names of the configured bridges */
+    public DeadLetterRoutes(
+            RunningBroker broker,
+            Function<String, @Nullable DeadLetterQueue> sinks,
+            Function<String, @Nullable DeadLetterQueue> sources,
+            GroupRoutes groups,
+            Supplier<Collection<String>> bridges) {
         this.broker = broker;
-        this.queues = queues;
-    }
-
-    static DeadLetterRoutes ofSources(RunningBroker broker, Queues queues) {
-        return new DeadLetterRoutes(DeadLettersApi.OF_SOURCES, broker, queues);
-    }
-
-    static DeadLetterRoutes ofSinks(RunningBroker broker, Queues queues) {
-        return new DeadLetterRoutes(DeadLettersApi.OF_SINKS, broker, queues);
-    }
-
-    public static DeadLetterRoutes ofBridges(RunningBroker broker, Queues queues) {
-        return new DeadLetterRoutes(DeadLettersApi.OF_BRIDGES, broker, queues);
-    }
-
-    /** @param queues may return the queue of a group that this node's configuration lacks */
-    static DeadLetterRoutes ofGroups(RunningBroker broker, Queues queues) {
-        return new DeadLetterRoutes(DeadLettersApi.OF_GROUPS, broker, queues);
+        this.sinks = sinks;
+        this.sources = sources;
+        this.groups = groups.groups;
+        this.bridges = bridges;
     }
 
     @Override
     public void mount(Router router) {
-        new ApiRouter(router)
-                .on(endpoints.list(), this::list)
-                .on(endpoints.replay(), this::replay)
-                .on(endpoints.purge(), this::purge);
+        ApiRouter api = new ApiRouter(router).on(DeadLettersApi.LIST, this::listQueues);
+        mount(api, DeadLettersApi.OF_QUEUES, DeadLetterRoutes::parse);
+        mount(api, DeadLettersApi.OF_SINKS, Owner.SINKS::named);
+        mount(api, DeadLettersApi.OF_SOURCES, Owner.SOURCES::named);
+        mount(api, DeadLettersApi.OF_BRIDGES, Owner.BRIDGES::named);
+        mount(api, DeadLettersApi.OF_GROUPS, Owner.GROUPS::named);
     }
 
-    private DeadLetterQueue queue(String name) {
-        DeadLetterQueue queue = queues.named(name);
+    private void mount(ApiRouter api, DeadLetterEndpoints endpoints, Function<String, DeadLetterQueueId> id) {
+        api.on(endpoints.list(), (query, reply) -> list(id.apply(query.name()), query, reply))
+                .on(endpoints.replay(), (request, reply) -> replay(id.apply(request.name()), request, reply))
+                .on(endpoints.purge(), (request, reply) -> purge(id.apply(request.name()), request, reply));
+    }
+
+    private static DeadLetterQueueId parse(String name) {
+        DeadLetterQueueId id = DeadLetterQueueId.parse(name);
+        if (id == null) {
+            throw new ApiException(
+                    NOT_FOUND, "'" + name + "' is no dead-letter queue; expected a name such as sinks.archive");
+        }
+        return id;
+    }
+
+    private DeadLetterQueue queue(DeadLetterQueueId id) {
+        DeadLetterQueue queue =
+                switch (id.owner()) {
+                    case SINKS -> sinks.apply(id.name());
+                    case SOURCES -> sources.apply(id.name());
+                    case GROUPS -> groups.deadLetters(id.name());
+                    case BRIDGES -> bridges.get().contains(id.name()) ? groups.deadLetters.of(id) : null;
+                };
         if (queue == null) {
-            throw new ApiException(NOT_FOUND, "this node has no " + endpoints.owner() + " named '" + name + "'");
+            String owner = id.owner().name().toLowerCase(Locale.ROOT);
+            throw new ApiException(
+                    NOT_FOUND,
+                    "this node has no " + owner.substring(0, owner.length() - 1) + " named '" + id.name() + "'");
         }
         return queue;
     }
 
-    private void list(DeadLetterQuery query, Reply<DeadLetterList> reply) {
-        await(reply, queue(query.name()).list(query.limit()), letters -> {
+    private void listQueues(Reply<DeadLetterQueueList> reply) {
+        find(SessionKind.SINK_QUEUE)
+                .compose(first -> find(SessionKind.BRIDGE).map(second -> view(List.of(first, second))))
+                .onComplete(reply::send, reply::fail);
+    }
+
+    private Future<Page<Result.SessionSummary>> find(SessionKind kind) {
+        SessionFilter filter = new SessionFilter(
+                kind.clientId("*/dead-letters"), List.of(), SessionFilter.ConnectionState.ANY, false, false, 0);
+        return Page.read(
+                done -> broker.requireServing().findClients(filter, "", Page.ITEMS_MAX, QUERY_MILLIS_MAX, done));
+    }
+
+    private DeadLetterQueueList view(List<Page<Result.SessionSummary>> pages) {
+        List<DeadLetterQueueView> queues = new ArrayList<>();
+        for (Result.SessionSummary session :
+                pages.stream().flatMap(page -> page.items().stream()).toList()) {
+            DeadLetterQueueId id = DeadLetterQueueId.ofClientId(session.clientId());
+            if (id != null && session.queueMessages() > 0) {
+                queues.add(new DeadLetterQueueView(nameOf(id), session.queueMessages(), session.queueBytes()));
+            }
+        }
+        queues.sort(Comparator.comparing(DeadLetterQueueView::name));
+        return new DeadLetterQueueList(
+                queues,
+                pages.stream().anyMatch(page -> page.next() != null),
+                pages.stream()
+                        .map(Page::missing)
+                        .max(Comparator.comparing(Missing::partitions))
+                        .orElseThrow());
+    }
+
+    private String nameOf(DeadLetterQueueId stored) {
+        return groups.port().latest().stream()
+                .filter(group -> stored.equals(Owner.GROUPS.named(group.filter())))
+                .map(group -> Owner.GROUPS.named(group.name()))
+                .findFirst()
+                .orElse(stored)
+                .toString();
+    }
+
+    private void list(DeadLetterQueueId id, DeadLetterQuery query, Reply<DeadLetterList> reply) {
+        await(reply, queue(id).list(query.limit()), letters -> {
             long now = broker.operatorLoop().clusterMillis();
             reply.send(new DeadLetterList(
                     letters.oldest().stream()
@@ -108,14 +176,18 @@ public final class DeadLetterRoutes implements Routes {
     static DeadLetterView view(DeadLetter letter, int payloadBytes, long clusterMillis) {
         Instant failedAt = ClusterTime.toInstantOrNull(letter.failedAtMillis(), clusterMillis);
         DeadLetter.Content content = letter.content();
+        String receivers = letter.receivers().isEmpty() ? null : letter.receivers();
         if (content == null) {
-            return new DeadLetterView(failedAt, letter.reason(), null, null, null, null, null, null, null, null);
+            return new DeadLetterView(
+                    failedAt, letter.reason(), null, receivers, null, null, null, null, null, null, null, null);
         }
         byte[] body = content.body();
         PayloadText shown = PayloadText.of(body, body.length, payloadBytes);
         return new DeadLetterView(
                 failedAt,
                 letter.reason(),
+                letter.tenant().isEmpty() ? null : letter.tenant(),
+                receivers,
                 content.clientId(),
                 content.topic(),
                 Instant.ofEpochMilli(content.timestamp()),
@@ -126,9 +198,9 @@ public final class DeadLetterRoutes implements Routes {
                 body.length > payloadBytes);
     }
 
-    private void replay(ReplayRequest request, Reply<Replayed> reply) {
+    private void replay(DeadLetterQueueId id, ReplayRequest request, Reply<Replayed> reply) {
         long limit = Objects.requireNonNullElse(request.limit(), Long.MAX_VALUE);
-        await(reply, queue(request.name()).replay(limit), result -> {
+        await(reply, queue(id).replay(limit), result -> {
             String error = result.error();
             Replayed counts = new Replayed(
                     result.replayed(), result.failed(), result.filtered(), result.expired(), result.remaining());
@@ -145,9 +217,9 @@ public final class DeadLetterRoutes implements Routes {
         });
     }
 
-    private void purge(PurgeRequest request, Reply<Purged> reply) {
+    private void purge(DeadLetterQueueId id, PurgeRequest request, Reply<Purged> reply) {
         String tenant = request.tenant();
-        if (tenant != null && endpoints.equals(DeadLettersApi.OF_SOURCES)) {
+        if (tenant != null && id.owner() == Owner.SOURCES) {
             throw new ApiException(BAD_REQUEST, "the dead letters of a source are Kafka records, which have no tenant");
         }
         if (tenant != null && !Namespace.isValidName(tenant)) {
@@ -156,11 +228,11 @@ public final class DeadLetterRoutes implements Routes {
         if (request.limit() != null && !request.confirmation().equals(Confirmation.NONE)) {
             throw new ApiException(BAD_REQUEST, "limit cannot be combined with dryRun or confirm");
         }
-        DeadLetterQueue queue = queue(request.name());
+        DeadLetterQueue queue = queue(id);
         Removal removal = new Removal(
                 reply,
                 request.confirmation(),
-                List.of(endpoints.owner(), request.name(), Objects.requireNonNullElse(tenant, "")),
+                List.of("dead-letters", id, Objects.requireNonNullElse(tenant, "")),
                 "purges the dead letters" + (tenant == null ? "" : " of the tenant " + tenant),
                 broker.clusterMillis(),
                 Effect.DEAD_LETTERS);

@@ -5,10 +5,12 @@ import io.covey.broker.declared.DeclaredGroups;
 import io.covey.broker.query.QueryPage;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.deadletter.DeadLetterQueue;
-import io.covey.deadletter.GroupDeadLetters;
+import io.covey.deadletter.DeadLetterQueueId.Owner;
+import io.covey.deadletter.MessageDeadLetters;
 import io.covey.management.http.ApiException;
 import io.covey.management.query.ClusterTime;
 import io.covey.management.query.RunningBroker;
+import io.covey.protocol.topic.TopicFilters;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -26,7 +28,7 @@ final class GroupDirectory {
     private final Vertx vertx;
     private final RunningBroker broker;
     private final Supplier<Map<String, GroupDeclaration>> configured;
-    private final GroupDeadLetters deadLetters;
+    final MessageDeadLetters deadLetters;
 
     /** A group that is only in another node's file is known here from the last listing. */
     private List<DeclaredGroup> listed = List.of();
@@ -35,7 +37,7 @@ final class GroupDirectory {
         this.vertx = vertx;
         this.broker = broker;
         this.configured = configured;
-        this.deadLetters = new GroupDeadLetters(broker::serving, millis -> ClusterTime.toInstant(
+        this.deadLetters = new MessageDeadLetters(broker::serving, millis -> ClusterTime.toInstant(
                         millis, broker.operatorLoop().clusterMillis())
                 .toEpochMilli());
     }
@@ -93,19 +95,19 @@ final class GroupDirectory {
         return result.future();
     }
 
-    /** Returns the dead letters of the group with this name, or null if this node knows none. */
+    /** Returns the dead letters of the group with this name or filter, or null if this node knows none. */
     @Nullable
     DeadLetterQueue deadLetters(String name) {
-        String filter = configuredFilter(name);
+        String filter = TopicFilters.isValidShared(name) ? name : configuredFilter(name);
         for (List<DeclaredGroup> groups : List.of(port().latest(), listed)) {
             for (DeclaredGroup group : groups) {
                 filter = filter == null && group.name().equals(name) ? group.filter() : filter;
             }
         }
-        return filter == null ? null : deadLetters.of(filter);
+        return filter == null ? null : deadLetters.of(Owner.GROUPS.named(filter));
     }
 
     DeadLetterQueue deadLetters(DeclaredGroup group) {
-        return deadLetters.of(group.filter());
+        return deadLetters.of(Owner.GROUPS.named(group.filter()));
     }
 }

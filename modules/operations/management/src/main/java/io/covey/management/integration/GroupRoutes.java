@@ -50,7 +50,7 @@ public final class GroupRoutes implements Routes {
 
     private final RunningBroker broker;
     private final Supplier<Configuration> configuration;
-    private final GroupDirectory groups;
+    final GroupDirectory groups;
     private final GroupDeletions deletions;
     private final @Nullable OverrideRoutes settings;
 
@@ -82,7 +82,6 @@ public final class GroupRoutes implements Routes {
         if (changeable != null) {
             api.on(GroupsApi.DECLARE, (request, reply) -> declare(changeable, request, reply));
         }
-        DeadLetterRoutes.ofGroups(broker, groups::deadLetters).mount(router);
     }
 
     private void list(Reply<DeclaredGroupList> reply) {

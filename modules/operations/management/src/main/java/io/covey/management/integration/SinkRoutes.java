@@ -80,7 +80,6 @@ public final class SinkRoutes implements Routes, FindingSource {
             api.on(SinksApi.PAUSE, (path, reply) -> changeable.change(reply, paused(path.name(), true)))
                     .on(SinksApi.RESUME, (path, reply) -> changeable.change(reply, paused(path.name(), false)));
         }
-        DeadLetterRoutes.ofSinks(broker, sinks::deadLetterQueue).mount(router);
     }
 
     private Reports report(@Nullable String name) {

@@ -76,7 +76,6 @@ public final class SourceRoutes implements Routes, FindingSource {
             api.on(SourcesApi.PAUSE, (path, reply) -> changeable.change(reply, paused(path.name(), true)))
                     .on(SourcesApi.RESUME, (path, reply) -> changeable.change(reply, paused(path.name(), false)));
         }
-        DeadLetterRoutes.ofSources(broker, sources::deadLetterQueue).mount(router);
     }
 
     private Reports report(@Nullable String name) {

@@ -22,6 +22,7 @@ import {Refusals} from './clients/refusals.js';
 import {Retained} from './messages/retained.js';
 import {Sinks} from './integration/sinks.js';
 import {Sources} from './integration/sources.js';
+import {DeadLetterQueues} from './integration/dead-letters.js';
 import {SharedGroup} from './messages/group.js';
 import {SharedGroups, Subscriptions} from './messages/subscriptions.js';
 import {ROLES, Tokens} from './access/tokens.js';
@@ -62,6 +63,7 @@ const PAGES = [
   ['sinks', t('sinks.title'), Sinks, 'M11 2h2v9l3-3 1.400 1.400L12 14.800 6.600 9.400 8 8l3 3zM3 14h2v5h14v-5h2v7H3z'],
   ['sources', t('sources.title'), Sources, 'M11 15h2V6l3 3 1.400-1.400L12 2.200 6.600 7.600 8 9l3-3zM3 14h2v5h14v-5h2v7H3z'],
   ['validations', t('validations.title'), Validations, 'M4 3h16v18H4zm2 2v14h12V5zm4.500 11L7 12.500l1.400-1.400 2.100 2.100 5.100-5.100L17 9.500z'],
+  ['dead-letters', t('common.deadLetters'), DeadLetterQueues, 'M2 5h20v14H2zm2 2v.500l8 5 8-5V7zm0 2.900V17h16V9.900l-8 5z'],
   ['users', t('common.users'), Users, 'M12 3a4.500 4.500 0 1 1 0 9 4.500 4.500 0 0 1 0-9zM3 21c0-4 4-7 9-7s9 3 9 7z'],
   ['acl', t('acl.title'), AclRules, 'M12 2l8 3v6c0 5-3.400 9.400-8 11-4.600-1.600-8-6-8-11V5zm0 2.100L6 6.400V11c0 3.900 2.500 7.400 6 8.900z'],
   ['bans', t('bans.title'), Bans, 'M12 2a10 10 0 1 0 0 20 10 10 0 0 0 0-20zm-6 8h12v4H6z'],

@@ -11,7 +11,6 @@ import io.covey.deadletter.DeadLetterMonitor;
 import io.covey.management.NamedOperators;
 import io.covey.management.TestPort;
 import io.covey.management.query.RunningBroker;
-import io.covey.rpc.ExpectedNodes;
 import io.covey.sink.SinkSettings;
 import io.covey.sink.Sinks;
 import io.vertx.core.json.JsonObject;
@@ -21,6 +20,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The routes of sinks on a node that is not serving. */
 class SinkRoutesTest {
@@ -48,17 +49,26 @@ class SinkRoutesTest {
         port.close();
     }
 
-    @Test
-    void aFailedReplayHasAnErrorStatusAndItsCounts() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"sinks/s/dead-letters", "dead-letters/sinks.s"})
+    void aFailedReplayHasAnErrorStatusAndItsCounts(String queue) throws Exception {
         List<String> keys = List.of("sinks.s.type=republish", "sinks.s.topics=in", "sinks.s.topic=out");
         Sinks sinks = new Sinks(
                 SinkSettings.all(ConfigurationLoader.load(null, Map.of(), keys)),
                 new Sinks.Environment(
                         "a", Runnable::run, () -> "", () -> 0, () -> 0, new DeadLetterMonitor(() -> 0), () -> 0));
-        ExpectedNodes nodes = new ExpectedNodes("a:1", List.of(), () -> 1);
-        port.open(new NamedOperators(), new SinkRoutes(new NotServing(), port.clusterRpc, nodes, sinks, null));
+        GroupRoutes groups = new GroupRoutes(
+                port.vertx,
+                new NotServing(),
+                port.clusterRpc,
+                () -> ConfigurationLoader.load(null, Map.of(), keys),
+                Map::of,
+                null);
+        port.open(
+                new NamedOperators(),
+                new DeadLetterRoutes(new NotServing(), sinks::deadLetterQueue, name -> null, groups, List::of));
 
-        HttpResponse<String> response = port.send("POST", "/api/v1/sinks/s/dead-letters/replay", "");
+        HttpResponse<String> response = port.send("POST", "/api/v1/" + queue + "/replay", "");
 
         assertThat(response.statusCode()).isEqualTo(503);
         assertThat(new JsonObject(response.body()).getMap())

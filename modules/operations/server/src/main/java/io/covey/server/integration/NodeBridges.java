@@ -1,6 +1,5 @@
 package io.covey.server.integration;
 
-import io.covey.bridge.BridgeReplay;
 import io.covey.bridge.BridgeState;
 import io.covey.bridge.Bridges;
 import io.covey.bridge.ConnectionProbe;
@@ -13,7 +12,6 @@ import io.covey.config.Configuration;
 import io.covey.config.MqttKeys;
 import io.covey.control.EventLoop;
 import io.covey.deadletter.DeadLetterMonitor;
-import io.covey.deadletter.DeadLetterQueue;
 import io.covey.management.integration.BridgeStatus;
 import io.covey.observability.BridgeMetrics;
 import io.covey.observability.BrokerMetrics;
@@ -26,11 +24,8 @@ import io.covey.wire.remote.RemoteBrokers;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -56,19 +51,12 @@ public final class NodeBridges {
     private final Supplier<String> clusterId;
     private final Bridges bridges;
     private final BrokerMetrics metrics;
-    private final Map<String, DeadLetterQueue> deadLetters = new ConcurrentHashMap<>();
-    private final LongUnaryOperator wallMillis;
+
     private volatile @Nullable Node serving;
     private Configuration configuration;
     private volatile List<BridgeSettings> current;
 
-    private NodeBridges(
-            ServerSettings settings,
-            Supplier<String> clusterId,
-            Bridges bridges,
-            BrokerMetrics metrics,
-            LongUnaryOperator wallMillis) {
-        this.wallMillis = wallMillis;
+    private NodeBridges(ServerSettings settings, Supplier<String> clusterId, Bridges bridges, BrokerMetrics metrics) {
         this.metrics = metrics;
         this.clusterId = clusterId;
         this.bridges = bridges;
@@ -94,7 +82,7 @@ public final class NodeBridges {
                 name -> events(metrics.bridge(name)),
                 deadLetterMonitor);
         timers.setPeriodic(Bridges.POLL_MILLIS, timer -> bridges.poll());
-        return new NodeBridges(settings, clusterId, bridges, metrics, loops.get(0)::wallMillis);
+        return new NodeBridges(settings, clusterId, bridges, metrics);
     }
 
     /**
@@ -176,17 +164,6 @@ public final class NodeBridges {
         return new Health.Condition("bridges", true, states.isEmpty() ? "none" : states);
     }
 
-    /** Returns the dead letters of a bridge, or null if it is not configured. */
-    public @Nullable DeadLetterQueue deadLetterQueue(String name) {
-        for (BridgeSettings bridge : current) {
-            if (bridge.name().equals(name)) {
-                return deadLetters.computeIfAbsent(
-                        name, first -> BridgeReplay.queueOf(name, () -> serving, wallMillis));
-            }
-        }
-        return null;
-    }
-
     /** Tests the connection of a bridge in a configuration that need not be applied. May block. */
     public CompletableFuture<ConnectionProbe.Outcome> test(Configuration candidate, String name) {
         return bridges.test(BridgeSettings.of(candidate, name, clusterId.get()));
@@ -221,9 +198,7 @@ public final class NodeBridges {
         BridgeChanges changes = BridgeChanges.between(current, BridgeSettings.all(now, formation));
         registerCertificateMetrics(current, changes.all());
         current = changes.all();
-        deadLetters
-                .keySet()
-                .retainAll(current.stream().map(BridgeSettings::name).toList());
+
         bridges.applySettings(changes.all(), now.get(MqttKeys.MAX_PACKET_SIZE));
         metrics.nameBridges(changes.all().stream().map(BridgeSettings::name).toList());
         metrics.useBridgeStateTopics(changes.all().stream()

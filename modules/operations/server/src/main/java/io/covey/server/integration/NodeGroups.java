@@ -5,6 +5,7 @@ import io.covey.broker.declared.DeclaredGroup;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.config.Configuration;
 import io.covey.deadletter.DeadLetterMonitor;
+import io.covey.deadletter.DeadLetterQueueId.Owner;
 import io.covey.server.settings.GroupReader;
 import java.util.HashMap;
 import java.util.List;
@@ -53,8 +54,8 @@ public final class NodeGroups {
                 sizes.put(group.name(), group.measured().deadLetterBytes());
             }
         }
-        monitor.configure(DeadLetterMonitor.Owner.GROUPS, limits);
-        sizes.forEach((name, bytes) -> monitor.measure(DeadLetterMonitor.Owner.GROUPS, name, bytes));
+        monitor.configure(Owner.GROUPS, limits);
+        sizes.forEach((name, bytes) -> monitor.measure(Owner.GROUPS, name, bytes));
     }
 
     /** Switches to a new incarnation. */

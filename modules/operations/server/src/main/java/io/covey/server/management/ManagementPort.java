@@ -207,7 +207,6 @@ public final class ManagementPort {
             RunningNode node,
             Drain drain,
             BridgeRoutes.Source bridges,
-            DeadLetterRoutes.Queues bridgeDeadLetters,
             BackupRoutes.Source backup) {
         ManagementSettings management = settings.management();
         ManagementUsers opened = ManagementUsers.open(
@@ -249,7 +248,7 @@ public final class ManagementPort {
                         drain,
                         rpc,
                         administration.state(),
-                        routes(rpc, health, node, drain, bridges, bridgeDeadLetters, backup))
+                        routes(rpc, health, node, drain, bridges, backup))
                 .onSuccess(server -> {
                     port = server.port();
                     LOG.info(
@@ -313,7 +312,6 @@ public final class ManagementPort {
             RunningNode node,
             Drain drain,
             BridgeRoutes.Source bridges,
-            DeadLetterRoutes.Queues bridgeDeadLetters,
             BackupRoutes.Source backup) {
         String cluster = settings.configuration().get(ClusterKeys.NAME);
         ClientHistories histories = new ClientHistories(vertx, rpc, metrics.history(), health);
@@ -349,7 +347,6 @@ public final class ManagementPort {
                 new RebalanceRoutes(vertx, node, rpc, health, metrics.meters(), this::effectiveConfiguration),
                 new NodeRemovalRoutes(vertx, node, backend::removeNode),
                 new BridgeRoutes(rpc, metrics, bridges, changeable),
-                DeadLetterRoutes.ofBridges(node, bridgeDeadLetters),
                 history(rpc, load, health),
                 topics,
                 new PublishRoutes(node, metrics.meters(), payloads, topics::findAllReceivers),
@@ -391,7 +388,12 @@ public final class ManagementPort {
                                     settings.buckets(), next, LimitReader.spills(settings.configuration()))),
                     unreplicated));
         }
-        all.add(new GroupRoutes(vertx, node, rpc, this::effectiveConfiguration, groups::configured, overrides));
+        GroupRoutes groupRoutes =
+                new GroupRoutes(vertx, node, rpc, this::effectiveConfiguration, groups::configured, overrides);
+        all.add(groupRoutes);
+        all.add(new DeadLetterRoutes(
+                node, sinks::deadLetterQueue, sources::deadLetterQueue, groupRoutes, () -> effectiveConfiguration()
+                        .names("bridges")));
         all.add(new TenantRoutes(
                 node, this::effectiveConfiguration, overrides, new TenantAccounts(requests, administration.chain())));
         all.add(new SinkRoutes(node, rpc, roster, sinks, overrides));

@@ -55,7 +55,7 @@ class BridgeDeadLettersTest {
                 }
                 awaitCounts(node, 0, 250);
                 assertThat(node.get(PATH + "?limit=1"))
-                        .contains("\"x/0\"", "longer than the limit")
+                        .contains("\"x/0\"", "longer than the limit", "failedAt", "bridges.hub")
                         .doesNotContain("x/1");
 
                 mosquitto.stop(); // the replayed messages stay in the bridge's queue

@@ -5,7 +5,7 @@ import {naturally, number, t} from '../i18n/text.js';
 import {Answered, Badge, Card, Said, Table, Title, address} from '../common/parts.js';
 import {ExportCsv} from '../common/csv.js';
 import {AddSection, CERTIFICATE_INPUTS, EditSection} from './section-form.js';
-import {DeadLetters} from './sinks.js';
+import {DeadLetters} from './dead-letters.js';
 import {Rates} from './rates.js';
 
 const INPUTS = [

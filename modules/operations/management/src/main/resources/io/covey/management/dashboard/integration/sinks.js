@@ -1,13 +1,11 @@
 // The sinks of the cluster, the details and dead letters of one, and the rule tester.
-import {html, useState} from '../common/page.js';
+import {html} from '../common/page.js';
 import {ask, useAnswer} from '../common/api.js';
 import {bytes, duration, naturally, number, t} from '../i18n/text.js';
-import {Answered, Applied, Badge, Card, ClientLink, Dialog, Failure, Field, Notice, Said, Table, Time, Title, address, useWork} from '../common/parts.js';
+import {Answered, Applied, Badge, Card, ClientLink, Failure, Said, Table, Time, Title, address, useWork} from '../common/parts.js';
 import {ExportCsv} from '../common/csv.js';
 import {Facts} from '../common/controls.js';
-import {RemovalDialog, target} from '../common/removal.js';
-import {useTenantsEnabled} from '../common/tenancy.js';
-import {Payload} from '../messages/payload.js';
+import {DEAD_LETTER_COLUMNS, DeadLetters} from './dead-letters.js';
 import {RuleTester} from './rule-tester.js';
 import {AddSection, CERTIFICATE_INPUTS, EditSection} from './section-form.js';
 import {Rates} from './rates.js';
@@ -18,12 +16,10 @@ import {Rates} from './rates.js';
  * @typedef {Backlog & {type: string, state: string, problem: string, sql: string, topics: string[], matched: number,
  *     failed: number, delivered: number, filtered: number, rejected: number, dropped: number, warnings: string[],
  *      deadLettersFull: boolean, blocked: BlockedRow[], notConfiguredOn: string[], lastRuleFailure?: RuleFailure}} Sink
- * @typedef {{failedAt: string, reason: string, clientId?: string, topic?: string, kind?: string}} DeadLetter
- * @typedef {DeadLetter & {row: string}} BlockedRow
+ * @typedef {import('./dead-letters.js').DeadLetter & {row: string}} BlockedRow
  */
 
 const REFRESH_SECONDS = 5;
-const DEAD_LETTERS_SHOWN = 20;
 
 /** @type {Record<string, unknown[]>} the badge kind and the text of each state */
 export const STATES = {
@@ -91,21 +87,6 @@ const REMOVED_COLUMNS = [
   [t('sinks.size'), (backlog) => bytes(backlog.bytes), 'number'],
 ];
 
-/** @type {[unknown, (letter: DeadLetter) => unknown][]} */
-const DEAD_LETTER_COLUMNS = [
-  [t('common.when'), (letter) => html`<${Time} at=${letter.failedAt} />`],
-  [t('common.clientId'), (letter) => letter.clientId ? html`<${ClientLink} id=${letter.clientId} />` : '–'],
-  [t('common.topic'), (letter) => letter.topic ? html`<${Said} text=${letter.topic} />` : '–'],
-  [t('common.payload'), (letter) => letter.topic ? html`<${Payload} message=${letter} />` : '–'],
-  [t('sinks.reason'), (letter) => html`<${Said} text=${letter.reason} />`],
-];
-
-/** @type {Record<string, unknown>} */
-const KINDS = {message: t('sinks.kindMessage'), row: t('sinks.kindRow')};
-
-/** @type {[unknown, (letter: DeadLetter) => unknown]} */
-const KIND_COLUMN = [t('sinks.kind'), (letter) => KINDS[letter.kind ?? ''] ?? '–'];
-
 /** @param {{mayChange: boolean}} properties */
 function SinkList({mayChange}) {
   const found = useAnswer('sinks', REFRESH_SECONDS);
@@ -119,79 +100,6 @@ function SinkList({mayChange}) {
     <${Card}><${Answered} from=${found}>${show}<//><//>
     ${found.answer && html`<${Rates} at=${found.at} isComplete=${found.answer.missing.nodes.length === 0}
       counters=${found.answer.sinks.map((/** @type {Sink} */ sink) => [`${sink.name}: ${t('sinks.delivered')}`, sink.delivered])} />`}`;
-}
-
-/**
- * Repeats the request, because each one replays for only a few seconds.
- *
- * @param {string} path the dead letters of a sink
- * @returns {Promise<unknown>} a notice with the outcome
- */
-async function replay(path) {
-  let result = await ask(`${path}/replay`, {method: 'POST'});
-  let {replayed, failed = 0, filtered = 0, expired = 0} = result;
-  while (result.remaining > 0) {
-    result = await ask(`${path}/replay?limit=${result.remaining}`, {method: 'POST'});
-    replayed += result.replayed;
-    failed += result.failed ?? 0;
-    filtered += result.filtered ?? 0;
-    expired += result.expired ?? 0;
-  }
-  const queued = replayed - failed - filtered;
-  return html`<${Notice} live kind=${failed > 0 ? 'warning' : 'info'} title=${t('sinks.replayed', {n: queued})}>
-    ${failed > 0 && html`<div>${t('sinks.replayedFailed', {n: failed})}</div>`}
-    ${filtered > 0 && html`<div>${t('sinks.replayedFiltered', {n: filtered})}</div>`}
-    ${expired > 0 && html`<div>${t('sinks.replayedExpired', {n: expired})}</div>`}
-    ${queued > 0 && html`<div>${t('sinks.replayedPending')}</div>`}<//>`;
-}
-
-/** @param {{path: string, tenant?: string, close: () => void, done: () => void}} properties */
-function PurgeLetters({path, tenant, close, done}) {
-  return html`<${RemovalDialog} title=${t('sinks.purge')} targets=${[target('DELETE', path, {tenant})]} close=${close} done=${done}>
-    <p>${tenant ? t('sinks.purgeTenantEffect', {tenant}) : t('sinks.purgeEffect')}</p><//>`;
-}
-
-/** @param {{path: string, close: () => void, done: () => void}} properties */
-function PurgeTenantLetters(properties) {
-  const [tenant, setTenant] = useState('');
-  /** @param {SubmitEvent} event */
-  function submit(event) {
-    event.preventDefault();
-    setTenant(new FormData(/** @type {HTMLFormElement} */ (event.target)).get('tenant'));
-  }
-  return tenant ? html`<${PurgeLetters} ...${properties} tenant=${tenant} />` : html`
-    <${Dialog} title=${t('sinks.purgeTenant')} close=${properties.close}><form class="stack" onSubmit=${submit}>
-      <${Field} label=${t('tenants.tenant')}><input name="tenant" required spellcheck=${false} /><//>
-      <div class="actions"><button class="main">${t('removal.preview')}</button>
-        <button type="button" onClick=${properties.close}>${t('common.cancel')}</button></div></form><//>`;
-}
-
-/** @param {{path: string, count: number, mayChange: boolean}} properties */
-export function DeadLetters({path, count, mayChange}) {
-  const found = useAnswer(`${path}?limit=${DEAD_LETTERS_SHOWN}`, REFRESH_SECONDS);
-  const work = useWork(() => replay(path).finally(found.reload));
-  const [Purge, setPurge] = useState(null);
-  // The dead letters of a source are Kafka records, which have no tenant.
-  const hasTenants = useTenantsEnabled() && !path.startsWith('sources/');
-  /** @param {typeof PurgeLetters} dialog */
-  function open(dialog) {
-    work.clear();
-    setPurge(() => dialog);
-  }
-  const actions = mayChange && count > 0 && html`
-    <button class="small" disabled=${work.busy} onClick=${() => work.run()}>${t('sinks.replay')}</button>
-    <button class="small danger" disabled=${work.busy} onClick=${() => open(PurgeLetters)}>${t('sinks.purge')}</button>
-    ${hasTenants && html`<button class="small danger" disabled=${work.busy} onClick=${() => open(PurgeTenantLetters)}>${t('sinks.purgeTenant')}</button>`}`;
-  /** @param {{deadLetters: DeadLetter[]}} response */
-  const show = (response) => html`<${Table} label=${t('common.deadLetters')} rows=${response.deadLetters}
-    empty=${t('sinks.noDeadLetters')} columns=${[...DEAD_LETTER_COLUMNS, KIND_COLUMN]} />
-    ${count > response.deadLetters.length && response.deadLetters.length > 0
-      && html`<p class="faint">${t('common.more', {n: count - response.deadLetters.length})}</p>`}`;
-  return html`<${Card} title=${t('common.deadLetters')} actions=${actions}>
-    ${work.failure && html`<${Failure} failure=${work.failure} />`}
-    ${work.result}
-    ${Purge && html`<${Purge} path=${path} close=${() => setPurge(null)} done=${found.reload} />`}
-    <${Answered} from=${found}>${show}<//><//>`;
 }
 
 /** @param {{path: string, rows: BlockedRow[], mayChange: boolean, done: () => void}} properties */

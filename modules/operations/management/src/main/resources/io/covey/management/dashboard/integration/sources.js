@@ -6,7 +6,8 @@ import {Answered, Applied, Badge, Card, Failure, Said, Table, Title, address, us
 import {ExportCsv} from '../common/csv.js';
 import {Facts} from '../common/controls.js';
 import {AddSection, CERTIFICATE_INPUTS, EditSection} from './section-form.js';
-import {DeadLetters, STATES} from './sinks.js';
+import {DeadLetters} from './dead-letters.js';
+import {STATES} from './sinks.js';
 import {Rates} from './rates.js';
 
 /**

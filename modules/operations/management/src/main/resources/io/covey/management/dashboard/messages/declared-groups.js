@@ -8,7 +8,7 @@ import {Change, write} from '../common/change.js';
 import {effectOf} from '../common/effect.js';
 import {RemovalDialog, target} from '../common/removal.js';
 import {Inputs, changesOf} from '../integration/section-form.js';
-import {DeadLetters} from '../integration/sinks.js';
+import {DeadLetters} from '../integration/dead-letters.js';
 import {useGroupDrops} from './group-drops.js';
 import {SUBSCRIPTION_TABS} from './subscriptions.js';
 

@@ -1,0 +1,5 @@
+/** Owns the dead letter that holds an MQTT message, as bridges and validations store it. */
+@NullMarked
+package io.covey.bucket.deadletter;
+
+import org.jspecify.annotations.NullMarked;
