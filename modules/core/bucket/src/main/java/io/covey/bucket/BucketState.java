@@ -33,6 +33,7 @@ import io.covey.bucket.legacy.Format8Groups;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.move.QueueMoves;
+import io.covey.bucket.numbering.Derivation;
 import io.covey.bucket.numbering.Issuer;
 import io.covey.bucket.numbering.TimeScale;
 import io.covey.bucket.outbox.Outbox;
@@ -53,6 +54,7 @@ import io.covey.bucket.spill.QueueSpiller;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Message;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -258,7 +260,7 @@ public final class BucketState {
             case UNSUBSCRIBE -> connections.unsubscribe((Command.Unsubscribe) command, nowMillis);
             case ENQUEUE_RETAINED -> queues.enqueue((Command.EnqueueRetained) command, nowMillis);
             case FETCH -> queues.fetch((Command.Fetch) command, nowMillis);
-            case RECEIVE_QOS2 -> connections.receive((Command.ReceiveQos2) command);
+            case RECEIVE_QOS2 -> receiveQos2((Command.ReceiveQos2) command, nowMillis);
             case RELEASE_QOS2 -> connections.release((Command.ReleaseQos2) command);
             case ADVANCE_WATERMARK -> advanceWatermark((Command.AdvanceWatermark) command, nowMillis);
             case STORE_RETAINED -> retained.retain((Command.StoreRetained) command, nowMillis);
@@ -337,6 +339,24 @@ public final class BucketState {
             case DELETE_TENANT -> tenants.delete((MaintenanceCommand.DeleteTenant) command, nowMillis);
             case PIN_QUEUE -> spiller.pin((MaintenanceCommand.PinQueue) command, nowMillis);
         };
+    }
+
+    /** Makes all attempts of a publish agree on whether it is a dead letter, even if a validation changes [exactly once]. */
+    private Result receiveQos2(Command.ReceiveQos2 receive, long nowMillis) {
+        Result result = connections.receive(receive);
+        if (!(result instanceof Result.Qos2Received received) || !(received.repeated() || receive.invalid())) {
+            return result;
+        }
+        long incarnation =
+                Objects.requireNonNull(sessions.find(receive.clientId())).incarnation();
+        DeduplicationId choice = DeduplicationId.ofClient(
+                        receive.clientId(), incarnation, received.number(), received.floor())
+                .derive(Derivation.CHOSEN_INVALID);
+        if (!received.repeated()) {
+            appendOrigins.record(choice, nowMillis);
+        }
+        return new Result.Qos2Received(
+                received.number(), received.floor(), received.repeated(), appendOrigins.isDuplicate(choice));
     }
 
     private Result advanceWatermark(Command.AdvanceWatermark advance, long nowMillis) {

@@ -1,6 +1,7 @@
 package io.covey.control;
 
 import io.covey.bucket.ApplyContext;
+import io.covey.bucket.deadletter.DeadLetterBudget;
 import io.covey.protocol.Message;
 import io.covey.routing.RouteTable;
 import java.util.Set;
@@ -8,7 +9,8 @@ import java.util.function.Predicate;
 
 /**
  * The routes, lease and membership that a node's control publishes to its shards. Written only by the control, except
- * for {@link #setStorageFull}, {@link #setConfigured}, {@link #setCatchingUp} and {@link #setBridgeLoopDetector}.
+ * for {@link #setStorageFull}, {@link #setConfigured}, {@link #setCatchingUp}, {@link #setDeadLetterBudget} and
+ * {@link #setBridgeLoopDetector}.
  */
 public final class NodeState {
     /** Returned by {@link #bucketTerm} while the node must not modify buckets. */
@@ -27,6 +29,7 @@ public final class NodeState {
     private volatile MembershipView members;
     private volatile Set<Long> departedLeaseHolders = Set.of();
     private volatile boolean storageFull;
+    private volatile DeadLetterBudget deadLetterBudget = DeadLetterBudget.UNLIMITED;
     private volatile Predicate<Message> bridgeLoopDetector = message -> false;
     private volatile boolean configured = true;
     private volatile boolean catchingUp;
@@ -131,6 +134,14 @@ public final class NodeState {
     /** Sets whether a disk needed for new messages is full. */
     public void setStorageFull(boolean now) {
         storageFull = now;
+    }
+
+    public DeadLetterBudget deadLetterBudget() {
+        return deadLetterBudget;
+    }
+
+    public void setDeadLetterBudget(DeadLetterBudget budget) {
+        deadLetterBudget = budget;
     }
 
     /** Publishes a route table to all shards. */

@@ -55,6 +55,11 @@ public final class DeadLetterMonitor {
         return spaceBytes.getAsLong() / SPACE_DIVISOR / Math.max(1, sharing);
     }
 
+    /** Returns the limit of a queue that clients fill. It is separate, so that they cannot reduce the other shares. */
+    long reserve() {
+        return spaceBytes.getAsLong() / (2 * SPACE_DIVISOR);
+    }
+
     /** Records the size of a queue, and returns whether it is full. */
     public synchronized boolean measure(Owner owner, String name, long bytes) {
         long limit = configured.getOrDefault(owner, Map.of()).getOrDefault(name, 0L);
@@ -68,7 +73,9 @@ public final class DeadLetterMonitor {
                     bytes,
                     now.bytesMax,
                     now.queue,
-                    owner == Owner.BRIDGES ? "storage.max-size" : now.queue + ".dead-letter-bytes");
+                    owner == Owner.BRIDGES || owner == Owner.INVALID
+                            ? "storage.max-size"
+                            : now.queue + ".dead-letter-bytes");
         }
         return now.isFull();
     }

@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Identifies a dead-letter queue. Its string form, such as {@code sinks.archive}, is the name that operators use. */
 public record DeadLetterQueueId(Owner owner, String name) {
+    /** The queue of the messages that validations have rejected. */
+    public static final DeadLetterQueueId INVALID_MESSAGES = Owner.INVALID.named("messages");
+
     private static final String SUFFIX = "/dead-letters";
 
     /** What has dead letters. A prefix that extends another is declared first. */
@@ -13,6 +16,8 @@ public record DeadLetterQueueId(Owner owner, String name) {
         SOURCES(SessionKind.SINK_QUEUE, "$source/"),
         /** The client id has the group's filter in place of its name. */
         GROUPS(SessionKind.SINK_QUEUE, "$group:"),
+        /** Has only {@link #INVALID_MESSAGES}. */
+        INVALID(SessionKind.SINK_QUEUE, "$invalid/"),
         SINKS(SessionKind.SINK_QUEUE, ""),
         BRIDGES(SessionKind.BRIDGE, "");
 
@@ -26,7 +31,7 @@ public record DeadLetterQueueId(Owner owner, String name) {
             return new DeadLetterQueueId(this, name);
         }
 
-        String label() {
+        public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
@@ -60,7 +65,7 @@ public record DeadLetterQueueId(Owner owner, String name) {
     /** Describes where a replay sends a letter that names no receivers itself. */
     String receivers() {
         return switch (owner) {
-            case SOURCES -> "all subscribers";
+            case SOURCES, INVALID -> "all subscribers";
             case GROUPS -> name;
             case SINKS, BRIDGES -> toString();
         };

@@ -2,8 +2,10 @@ package io.covey.sink;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.deadletter.ClientDeadLetters;
 import io.covey.deadletter.DeadLetterMonitor;
 import io.covey.deadletter.DeadLetterQueueId.Owner;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -47,10 +49,19 @@ class SinkBudgetTest {
         monitor.configure(Owner.BRIDGES, Map.of("a", 0L));
         monitor.configure(Owner.GROUPS, Map.of("a", 100L));
 
-        for (Owner owner : Owner.values()) {
+        for (Owner owner : List.of(Owner.SINKS, Owner.SOURCES, Owner.BRIDGES, Owner.GROUPS)) {
             assertThat(monitor.measure(owner, "a", 99)).isFalse();
             assertThat(monitor.measure(owner, "a", 100)).isTrue();
         }
         assertThat(monitor.usage()).hasSize(4).startsWith(new DeadLetterMonitor.Usage("bridges.a", 100, 100));
+    }
+
+    @Test
+    void aFloodOfInvalidMessagesLeavesHalfOfTheQueueToOthers() {
+        ClientDeadLetters budget = new ClientDeadLetters(new DeadLetterMonitor(() -> 16 * 6_400));
+
+        assertThat(budget.limitForInvalid("flood", 101)).isEqualTo(6_400);
+        assertThat(budget.limitForInvalid("flood", 1)).isEqualTo(3_200);
+        assertThat(budget.limitForInvalid("other", 1)).isEqualTo(6_400);
     }
 }

@@ -84,7 +84,11 @@ final class ShardValidator implements MessageValidator {
             if (validation.isEnforced()) {
                 return failure.reason().isRetryable()
                         ? Violation.retryable(detail)
-                        : new Violation(ReasonCode.PAYLOAD_FORMAT_INVALID, detail, validation.disconnectsV3);
+                        : new Violation(
+                                ReasonCode.PAYLOAD_FORMAT_INVALID,
+                                detail,
+                                validation.disconnectsV3,
+                                validation.keepsDeadLetters);
             }
         }
         return null;

@@ -30,6 +30,7 @@ final class Validation {
     final List<String> topicFilters;
     final String mode;
     final boolean disconnectsV3;
+    final boolean keepsDeadLetters;
     private final int payloadBytesMax;
     private final @Nullable PayloadSchema inline;
     private final @Nullable WatchedFile<PayloadSchema> file;
@@ -40,8 +41,9 @@ final class Validation {
     Validation(String name, Configuration configuration, FunctionTable functions) {
         this.name = name;
         mode = configuration.get(ValidationKeys.MODE.named(name));
-        disconnectsV3 =
-                configuration.get(ValidationKeys.MQTT3_ACTION.named(name)).equals("disconnect");
+        String action = configuration.get(ValidationKeys.MQTT3_ACTION.named(name));
+        disconnectsV3 = action.equals("disconnect");
+        keepsDeadLetters = !action.equals("drop");
         payloadBytesMax = configuration.get(ValidationKeys.MAX_PAYLOAD_SIZE.named(name));
         Key<List<String>> topics = ValidationKeys.TOPICS.named(name);
         topicFilters = topicFilters(configuration, topics);

@@ -45,9 +45,10 @@ public final class ValidationKeys {
             .choice("enforce", List.of("enforce", "report", "disabled"));
 
     public static final Key<String> MQTT3_ACTION = KEYS.define("validations.*.mqtt3-action")
-            .describe("MQTT 3 cannot report a rejection: acknowledge and drop the message, or disconnect the client")
+            .describe("MQTT 3 cannot report a rejection; dead-letter: acknowledge the message and keep it; drop:"
+                    + " acknowledge and discard it; disconnect: close the connection")
             .reloadable()
-            .choice("drop", List.of("drop", "disconnect"));
+            .choice("dead-letter", List.of("dead-letter", "drop", "disconnect"));
 
     public static final Key<Integer> MAX_PAYLOAD_SIZE = KEYS.define("validations.*.max-payload-size")
             .describe("a larger payload is invalid, and is not parsed")

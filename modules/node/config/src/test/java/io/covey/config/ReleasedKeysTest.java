@@ -23,6 +23,8 @@ class ReleasedKeysTest {
             "0",
             "mqtt.queue.transient-bytes",
             "0",
+            "validations.*.mqtt3-action",
+            "dead-letter",
             "access.refused-publish",
             "reject");
 

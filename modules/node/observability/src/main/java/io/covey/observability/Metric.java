@@ -302,7 +302,7 @@ public enum Metric {
     DEAD_LETTERS_BYTES(
             Kind.GAUGE,
             "covey_dead_letters_bytes",
-            "size of the dead letters of a sink, source, bridge or group, named like `sinks.archive`",
+            "size of a dead-letter queue, named like `sinks.archive`",
             "Near covey_dead_letters_limit_bytes: replay or purge them. Aggregate over nodes with max().",
             "queue"),
     DEAD_LETTERS_LIMIT_BYTES(

@@ -8,6 +8,7 @@ import io.covey.broker.tenant.TenantReport;
 import io.covey.bucket.Bucket;
 import io.covey.config.MqttKeys;
 import io.covey.config.TenantKeys;
+import io.covey.deadletter.ClientDeadLetters;
 import io.covey.local.ProcessClock;
 import io.covey.management.cluster.Drain;
 import io.covey.management.query.ClusterTime;
@@ -176,6 +177,9 @@ final class CoveyServer {
         watchRevocations(chain);
         watchTenants();
         watchGroups();
+        node.managementVertx.setPeriodic(
+                ClientDeadLetters.POLL_MILLIS,
+                timer -> node.sinks.clientDeadLetters().poll());
         node.managementVertx.setPeriodic(
                 Validations.POLL_MILLIS,
                 timer -> node.managementVertx.executeBlocking(Executors.callable(node.validations::poll)));

@@ -138,6 +138,7 @@ final class IncarnationLoop implements Drain {
         current.shareQueueSpace(this::queueSpace);
         node.limits.limitTenants(current);
         node.groups.attach(current);
+        node.sinks.clientDeadLetters().attach(current);
         node.sinks.sinks().attach(current);
         node.health.markJoining();
         node.backend.attach(current);

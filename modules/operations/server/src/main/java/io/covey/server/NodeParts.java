@@ -147,7 +147,7 @@ final class NodeParts {
                 metrics,
                 passwords,
                 administration,
-                sinks.sinks(),
+                sinks,
                 groups,
                 sources.sources(),
                 validations,

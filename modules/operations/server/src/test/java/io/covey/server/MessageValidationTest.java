@@ -80,6 +80,8 @@ class MessageValidationTest {
                 "validations.poison.condition=hang_on_poison(payload)",
                 "validations.small.topics=small/#",
                 "validations.small.schema={\"maximum\":9}",
+                "validations.kept.topics=kept",
+                "validations.kept.condition=payload = 'valid'",
                 "validations.strict.topics=strict",
                 "validations.strict.schema=true",
                 "validations.strict.mqtt3-action=disconnect",
@@ -172,7 +174,7 @@ class MessageValidationTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
-    void anMqtt3ClientLosesItsMessageOrItsConnection(int qos) throws Exception {
+    void anMqtt3ClientIsAcknowledgedOrDisconnected(int qos) throws Exception {
         try (Client client = new Client(V3_1_1, "old" + qos)) {
             client.send(publish(qos, 1, "small/old", "10"));
             if (qos == 1) {
@@ -185,6 +187,43 @@ class MessageValidationTest {
             assertThat(client.exchange(publish(1, 1, "small/next", "1"))).isInstanceOf(PubAck.class);
             assertThat(client.exchange(publish(qos, 2, "strict", "{"))).isNull();
             assertThat(node.await("/api/v1/retained", "small/next")).doesNotContain("small/old", "strict");
+        }
+    }
+
+    @Test
+    void anAcknowledgedInvalidMessageIsKeptAndReachesItsSubscriberOnceWhenValidationsChange() throws Exception {
+        String letters = "dead-letters/invalid.messages";
+        node.api("DELETE", letters, "");
+        try (Client subscriber = new Client(V5, "kept-reader")) {
+            subscriber.exchange(new Subscribe(
+                    1, Properties.EMPTY, List.of(new SubscriptionRequest("kept", QoS.AT_MOST_ONCE, false, true, 0))));
+            try (Client first = new Client(V3_1_1, "keeper")) {
+                first.send(publish(0, 0, "kept", "zero"));
+                assertThat(first.exchange(publish(1, 1, "kept", "one"))).isInstanceOf(PubAck.class);
+                assertThat(first.exchange(publish(2, 2, "kept", "two"))).isInstanceOf(PubRec.class);
+                assertThat(first.exchange(publish(2, 3, "kept", "valid"))).isInstanceOf(PubRec.class);
+            }
+            assertThat(node.api("GET", letters, "").encode()).contains("keeper", "\"one\"", "validation kept: ");
+            assertThat(node.api("POST", letters + "/replay", "").getLong("failed"))
+                    .isEqualTo(2);
+
+            node.api("PATCH", "configuration", JsonObject.of("validations.kept.condition", "payload <> 'valid'"));
+            try (Client again = new Client(V3_1_1, "keeper")) {
+                assertThat(again.exchange(publish(2, 2, "kept", "two"))).isInstanceOf(PubRec.class);
+                assertThat(again.exchange(publish(2, 3, "kept", "valid"))).isInstanceOf(PubRec.class);
+                assertThat(node.api("GET", "dead-letters", "").encode())
+                        .contains("\"name\":\"invalid.messages\",\"deadLetters\":2");
+                assertThat(node.api("POST", letters + "/replay", "").getLong("replayed"))
+                        .isEqualTo(2);
+                again.exchange(publish(1, 4, "kept", "last"));
+            }
+
+            for (String payload : List.of("valid", "one", "two", "last")) {
+                assertThat(((Publish) subscriber.receive()).payload())
+                        .asString(UTF_8)
+                        .isEqualTo(payload);
+            }
+            assertThat(node.api("GET", letters, "").getLong("total")).isZero();
         }
     }
 

@@ -96,9 +96,13 @@ public final class Admission {
         Publication publication = prepare(
                 new Publication(source, owner, message, connection.clientId(), token, packetId, delaySeconds),
                 connection);
-        if (publication.violation != null) {
-            return publication;
-        }
+        return publication.violation == null ? admitValid(publication, connection) : publication;
+    }
+
+    /** Completes the admission of a connection's publish that has no violation. */
+    Publication admitValid(Publication publication, SessionHandle connection) {
+        MessageSource source = publication.source;
+        Message message = publication.message;
         connection.events().publishReceived(publication.publisher, message);
         Tracer tracer = connection.tracer();
         if (tracer != null) {
@@ -114,10 +118,19 @@ public final class Admission {
             // The connections of the REST API and of the self-test report nothing themselves.
             (source.isApi() ? events : connection.events()).admitted(source, publication.publisher, message);
         }
-        if (source == MessageSource.REST && packetId == 0 && publication.isAccepted()) {
+        if (source == MessageSource.REST && publication.packetId == 0 && publication.isAccepted()) {
             features.receipts().deduplicate(publication);
         }
         return publication;
+    }
+
+    /** Returns the limit for the dead letter of an invalid message, which is 0 while the disk is full. */
+    long deadLetterLimit(Publication invalid) {
+        String tenant = Namespace.tenantOf(invalid.message.topic());
+        String publisher = tenant.isEmpty() ? invalid.publisher : tenant;
+        return state.storageFull()
+                ? 0
+                : state.deadLetterBudget().limitForInvalid(publisher, invalid.message.sizeBytes());
     }
 
     /** Stamps and validates a message, and attaches the features that depend on its topic. */

@@ -26,6 +26,7 @@ final class DeduplicationWatermarks {
 
     private long floor;
     private List<Derivation> deferrals = List.of();
+    private boolean hadInvalid;
 
     DeduplicationWatermarks(Lanes lanes, TimerWheel wheel, String clientId, long incarnation) {
         this.lanes = lanes;
@@ -48,6 +49,13 @@ final class DeduplicationWatermarks {
         if (publication.isDeferrable() && deferrals.isEmpty()) {
             deferrals = Derivation.DEFERRALS; // buckets also record its path
         }
+    }
+
+    /** Records the partitions that store the number of an invalid publish. */
+    void invalid(long number, int ofSession, int ofDeadLetters) {
+        hadInvalid = true;
+        sent(number, ofSession);
+        sent(number, ofDeadLetters);
     }
 
     void sent(long number, int partition) {
@@ -73,6 +81,9 @@ final class DeduplicationWatermarks {
                 advance(partition, source);
                 for (int i = 0; i < deferrals.size(); i++) {
                     advance(partition, deferrals.get(i).of(source));
+                }
+                for (int i = 0; hadInvalid && i < Derivation.INVALID.size(); i++) {
+                    advance(partition, Derivation.INVALID.get(i).of(source));
                 }
             }
         }

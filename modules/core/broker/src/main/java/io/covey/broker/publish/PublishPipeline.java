@@ -18,13 +18,16 @@ import io.covey.broker.waiting.PublishWait;
 import io.covey.broker.waiting.WaitingPublish;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Command.StoreRetained.OnRejection;
+import io.covey.bucket.command.DeclarationCommand;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.DelayedCommand;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.deadletter.MessageLetter;
 import io.covey.bucket.model.DelayedMessage;
 import io.covey.bucket.model.DropReport.Cause;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.numbering.Derivation;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.connection.spi.PublishHandler;
 import io.covey.connection.spi.PublishOutcome;
@@ -47,6 +50,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PublishPipeline implements PublishHandler, PublicationOwner { // [MQTT-4.6.0-5..6]
     private static final Violation TENANT_QUOTA = Violation.retryable("the tenant has reached its quota");
+    private static final Violation DEAD_LETTERS_FULL =
+            Violation.retryable("the dead letters of invalid messages are full");
+    private static final Violation WAS_INVALID = new Violation(
+            ReasonCode.PAYLOAD_FORMAT_INVALID, "a validation rejected its first transmission", false, true);
     private static final Violation FOLLOWS_REJECTED = Violation.retryable("a quota has rejected an earlier message");
 
     /** Longer Topic Names are not cached, to keep idle connections small. The decoder has the same limit. */
@@ -159,7 +166,9 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
         }
         responses.expect(publication);
         queue.add(publication);
-        if (packetId != 0 && publication.refused == null && publication.violation == null) {
+        if (packetId != 0
+                && publication.refused == null
+                && (publication.violation == null || responses.keeps(publication))) {
             number(publication);
         }
     }
@@ -175,19 +184,33 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
         Runnable resume = publication.suspend();
         publication.wait = PublishWait.QOS_2_NUMBER;
         boolean replaced = resends != null && resends.contains(publication.message.topic());
-        Command receive = new Command.ReceiveQos2(session.clientId(), session.epoch(), publication.packetId);
+        Command receive = new Command.ReceiveQos2(
+                session.clientId(), session.epoch(), publication.packetId, publication.violation != null);
         session.lane().submit(receive, true, result -> {
             if (result instanceof Result.Qos2Received number) {
                 publication.origin = DeduplicationId.ofClient(
                         session.clientId(), session.incarnation(), number.number(), number.floor()); // [MQTT-4.3.3-10]
                 publication.resent = number.repeated();
                 publication.retainsAgain = replaced && number.repeated();
+                if (number.invalid() || publication.violation != null) {
+                    followFirstAttempt(publication, number.invalid());
+                }
                 resume.run();
             } else {
                 dropQueued();
                 session.fenced();
             }
         });
+    }
+
+    /** Treats a QoS 2 publish like its first transmission, so that it is never both delivered and kept [exactly once]. */
+    private void followFirstAttempt(Publication publication, boolean invalid) {
+        if (!invalid) {
+            publication.violation = null;
+            shard.admission.admitValid(publication, session);
+        } else if (publication.violation == null) {
+            publication.violation = WAS_INVALID;
+        }
     }
 
     /** Drops all queued publishes without acknowledging them, so that none overtakes one that a bucket has fenced. */
@@ -425,7 +448,9 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
     @Override
     public void dequeue(Publication publication) {
         queue.removeFirst();
-        if (publication.isDelayed()) {
+        if (publication.violation != null) {
+            storeDeadLetter(publication, publication.violation);
+        } else if (publication.isDelayed()) {
             storeDelayed(publication);
         } else if (publication.origin != null && publication.isAccepted()) {
             watermarks().dispatched(publication, shard.path.fanOut);
@@ -469,6 +494,42 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
                 true,
                 result -> publication.confirmed(
                         result instanceof Result.QuotaExceeded exceeded ? exceeded.quotaReason() : null));
+        BackPressureSource congested = lane.congestion();
+        if (congested != null) {
+            connection.pause(congested);
+        }
+    }
+
+    /** Keeps an invalid message that will be acknowledged. If it does not fit, its publisher has to resend it. */
+    private void storeDeadLetter(Publication publication, Violation violation) {
+        DeduplicationId origin = publication.origin;
+        if (!responses.keeps(publication) || (origin == null && publication.packetId != 0)) {
+            return; // the format version may have risen since its admission
+        }
+        int partition = shard.lanes.partitionOfClient(MessageLetter.INVALID_QUEUE);
+        if (origin != null) {
+            watermarks().invalid(origin.number(), shard.lanes.partitionOfClient(session.clientId()), partition);
+        }
+        SinkInput input = sinkInput(publication);
+        MessageLetter letter = new MessageLetter(
+                violation.detail(),
+                input.message(),
+                input.clientId(),
+                input.identity(),
+                input.peerAddress(),
+                input.sparkplugMetrics());
+        Command append = new DeclarationCommand.AppendDeadLetter(
+                MessageLetter.INVALID_QUEUE,
+                letter.encode(QoS.AT_LEAST_ONCE, Message.NEVER),
+                origin == null ? null : origin.derive(Derivation.STORED_AS_INVALID),
+                shard.admission.deadLetterLimit(publication));
+        publication.addStep();
+        Lane lane = shard.lanes.lane(partition);
+        lane.submit(append, true, result -> {
+            publication.violation = result instanceof Result.Done ? Violation.STORED : DEAD_LETTERS_FULL;
+            awaitResendOf(publication.violation);
+            publication.confirmed(null); // [durable before ack]
+        });
         BackPressureSource congested = lane.congestion();
         if (congested != null) {
             connection.pause(congested);

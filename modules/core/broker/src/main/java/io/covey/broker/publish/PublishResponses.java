@@ -8,6 +8,7 @@ import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.Tracer;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.model.DropReport.Cause;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.spi.PublishOutcome;
 import io.covey.protocol.ProtocolVersion;
@@ -83,7 +84,10 @@ final class PublishResponses {
         boolean rejected = publication.refused != null || publication.violation != null;
         ReasonCode rejection =
                 publication.violation == null ? ReasonCode.QUOTA_EXCEEDED : publication.violation.reason();
-        if (rejected && publication.packetId != 0 && reachesSender(rejection)) {
+        if (rejected
+                && publication.packetId != 0
+                && reachesSender(rejection)
+                && !Violation.STORED.equals(publication.violation)) {
             // [exactly once] After a rejection the client may reuse the Packet Identifier, so the bucket releases it
             // first. A client that is not notified resends this message, and the bucket must then assign the same
             // number, so that buckets that already have the message drop it. An invalid message has a number if an
@@ -172,7 +176,21 @@ final class PublishResponses {
         session.drops().report(cause, wire.source(), session.clientId(), publication.message);
     }
 
+    /** Returns whether an invalid message becomes a dead letter, because its sender cannot learn of the rejection. */
+    boolean keeps(Publication publication) {
+        Violation violation = publication.violation;
+        return violation != null
+                && violation.kept()
+                && publication.message.qos() != QoS.AT_MOST_ONCE
+                && (wire.source() == MessageSource.BRIDGE || (reconnectsToRetry() && !violation.disconnectsV3()))
+                && status.hasFormat(FormatVersion.DEAD_LETTERS);
+    }
+
     private void reject(Publication publication, Violation violation) {
+        if (violation.equals(Violation.STORED)) {
+            connection.published(publication.token, ReasonCode.SUCCESS);
+            return;
+        }
         if (session.name().version() == ProtocolVersion.V5 || violation.disconnectsV3()) {
             connection.explainRejection(publication.token, violation.detail());
             connection.published(publication.token, violation.reason());

@@ -7,9 +7,17 @@ import io.covey.protocol.ReasonCode;
  *
  * @param reason a reason code that PUBACK allows
  * @param detail a sentence for the operator, and the Reason String for the publisher
- * @param disconnectsV3 whether an MQTT 3 publisher is disconnected; otherwise its message is acknowledged and dropped
+ * @param disconnectsV3 whether an MQTT 3 publisher is disconnected; otherwise its message is acknowledged
+ * @param kept whether an acknowledged message becomes a dead letter; otherwise it is dropped
  */
-public record Violation(ReasonCode reason, String detail, boolean disconnectsV3) {
+public record Violation(ReasonCode reason, String detail, boolean disconnectsV3, boolean kept) {
+    /** Replaces the violation of a message whose dead letter is stored. */
+    static final Violation STORED = new Violation(ReasonCode.PAYLOAD_FORMAT_INVALID, "it is a dead letter", false);
+
+    public Violation(ReasonCode reason, String detail, boolean disconnectsV3) {
+        this(reason, detail, disconnectsV3, false);
+    }
+
     public Violation(ReasonCode reason, String detail) {
         this(reason, detail, true);
     }

@@ -142,6 +142,11 @@ public final class SinkPort {
                 confirmed);
     }
 
+    /** Appends a letter to a dead-letter queue. */
+    public void appendDeadLetter(DeclarationCommand.AppendDeadLetter append, Consumer<Result> confirmed) {
+        lanes.lane(lanes.partitionOfClient(append.queue())).submit(append, true, confirmed);
+    }
+
     /** Appends dead letters to their group again; see {@link DeclarationCommand.ReplayDeadLetters}. */
     public void replayToGroup(DeclarationCommand.ReplayDeadLetters replay, Consumer<Result> confirmed) {
         lanes.lane(lanes.partitionOfShared(replay.filter())).submit(replay, true, confirmed);

@@ -131,7 +131,7 @@ public final class ResultCodec {
             case SUBSCRIPTIONS_CHANGED -> new Result.SubscriptionsChanged(ListCodec.read(in, ByteReader::bool));
             case APPENDED -> readAppended(in);
             case DISPATCHED -> readDispatched(in);
-            case QOS2_RECEIVED -> new Result.Qos2Received(in.varLong(), in.varLong(), in.bool());
+            case QOS2_RECEIVED -> readQos2Received(in);
             case MESSAGE_ID_CLAIMED -> new Result.MessageIdClaimed(in.varLong(), in.varLong(), in.bool(), in.string());
             case QOS2_RELEASED -> new Result.Qos2Released(in.bool(), in.varLong(), in.varLong());
             case RETAINED_STORED ->
@@ -275,10 +275,6 @@ public final class ResultCodec {
                 in.varLong(),
                 in.varInt(),
                 ListCodec.read(in, ResultCodec::readProgress));
-    }
-
-    private static ByteWriter writeQos2Received(ByteWriter out, Result.Qos2Received numbered) {
-        return out.varLong(numbered.number()).varLong(numbered.floor()).bool(numbered.repeated());
     }
 
     private static ByteWriter writeMessageId(ByteWriter out, Result.MessageIdClaimed claimed) {
@@ -593,5 +589,18 @@ public final class ResultCodec {
                 in.varInt(),
                 (flags & PREPARED) != 0,
                 (flags & WITH_USER) == 0 ? null : in.string()));
+    }
+
+    private static ByteWriter writeQos2Received(ByteWriter out, Result.Qos2Received received) {
+        return out.varLong(received.number())
+                .varLong(received.floor())
+                .u8((received.repeated() ? 1 : 0) | (received.invalid() ? 2 : 0));
+    }
+
+    private static Result readQos2Received(ByteReader in) {
+        long number = in.varLong();
+        long floor = in.varLong();
+        int flags = in.u8();
+        return new Result.Qos2Received(number, floor, (flags & 1) != 0, (flags & 2) != 0);
     }
 }

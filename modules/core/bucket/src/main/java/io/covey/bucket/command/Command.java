@@ -779,8 +779,21 @@ public sealed interface Command {
     /**
      * Records the Packet Identifier of an incoming QoS 2 PUBLISH and assigns it a deduplication number. A resent
      * PUBLISH gets the same number.
+     *
+     * @param invalid whether the message becomes a dead letter, unless an earlier attempt was valid
      */
-    record ReceiveQos2(String clientId, long epoch, int packetId) implements Command {
+    record ReceiveQos2(String clientId, long epoch, int packetId, boolean invalid) implements Command {
+        private static final int INVALID = 1 << 16;
+
+        public ReceiveQos2(String clientId, long epoch, int packetId) {
+            this(clientId, epoch, packetId, false);
+        }
+
+        @Override
+        public int formatMin() {
+            return invalid ? FormatVersion.DEAD_LETTERS : Command.super.formatMin();
+        }
+
         public ReceiveQos2 {
             check(packetId >= 1 && packetId <= 65_535, "packetId");
         }
@@ -792,11 +805,14 @@ public sealed interface Command {
 
         @Override
         public void write(ByteWriter out) {
-            out.string(clientId).varLong(epoch).varInt(packetId);
+            out.string(clientId).varLong(epoch).varInt(invalid ? packetId | INVALID : packetId);
         }
 
         static ReceiveQos2 read(ByteReader in) {
-            return new ReceiveQos2(in.string(), in.varLong(), in.varInt());
+            String clientId = in.string();
+            long epoch = in.varLong();
+            int flagged = in.varInt();
+            return new ReceiveQos2(clientId, epoch, flagged & ~INVALID, (flagged & INVALID) != 0);
         }
     }
 

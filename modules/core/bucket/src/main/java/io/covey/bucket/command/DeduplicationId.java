@@ -44,7 +44,7 @@ public record DeduplicationId(String source, long incarnation, long number, long
         if (!isTimed(number)) {
             return false;
         }
-        int at = Derivation.SINK.skip(source, 0);
+        int at = Derivation.skipQueuePrefix(source);
         for (int i = 0; i < Derivation.DEFERRALS.size(); i++) {
             at = Derivation.DEFERRALS.get(i).skip(source, at);
         }

@@ -352,8 +352,14 @@ public sealed interface Result {
     /**
      * The result of {@link Command.ReceiveQos2}: the publish's deduplication number, and the session's lowest number that
      * awaits PUBREL.
+     *
+     * @param invalid whether the first attempt was a dead letter
      */
-    record Qos2Received(long number, long floor, boolean repeated) implements Result {
+    record Qos2Received(long number, long floor, boolean repeated, boolean invalid) implements Result {
+        public Qos2Received(long number, long floor, boolean repeated) {
+            this(number, floor, repeated, false);
+        }
+
         @Override
         public ResultType type() {
             return ResultType.QOS2_RECEIVED;

@@ -1,5 +1,6 @@
 package io.covey.bucket.deadletter;
 
+import io.covey.bucket.model.SessionKind;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Identity;
@@ -22,6 +23,9 @@ public record MessageLetter(
         Identity identity,
         String peerAddress,
         SparkplugMetrics sparkplugMetrics) {
+    /** The client id of the queue for invalid messages. All validations share it, so that it detects every duplicate. */
+    public static final String INVALID_QUEUE = SessionKind.SINK_QUEUE.clientId("$invalid/messages/dead-letters");
+
     private static final int VERSION = 1;
     private static final int REASON_CHARS_MAX = 1_000;
 

@@ -80,7 +80,7 @@ public final class InFlightPublishes {
             DeduplicationTable.SourceRecord seen) {
         int formerCount = Derivation.formerCount(key);
         String source = Derivation.withoutFormerCount(key);
-        String prefix = source.substring(0, Derivation.SINK.skip(source, 0));
+        String prefix = source.substring(0, Derivation.skipQueuePrefix(source));
         for (Publish publish : bySource.getOrDefault(source.substring(prefix.length()), List.of())) {
             DeduplicationId before = withPrefix(prefix, publish.before);
             DeduplicationId after = withPrefix(prefix, publish.after);

@@ -13,6 +13,9 @@ public enum Derivation {
     CHOSEN_DEFERRED("d>", ""),
     REJECTED_FOR_DEFERRAL("d-", ""),
     QUEUED_AS_DEFERRED("d+", ""),
+    /** The first attempt of a QoS 2 publish was invalid, so its retries are dead letters too. */
+    CHOSEN_INVALID("v=", ""),
+    STORED_AS_INVALID("v+", ""),
     /** The bucket has rejected the publish or transfer, and must reject its retries. */
     REJECTION("", "!"),
     /** An outcome says that the publish was dropped. The same bucket may also have queued it. */
@@ -22,6 +25,9 @@ public enum Derivation {
     /** What a bucket records about a publish that may be deferred. */
     public static final List<Derivation> DEFERRALS =
             List.of(CHOSEN_DIRECT, CHOSEN_DEFERRED, REJECTED_FOR_DEFERRAL, QUEUED_AS_DEFERRED);
+
+    /** What buckets record about an invalid publish. */
+    public static final List<Derivation> INVALID = List.of(CHOSEN_INVALID, STORED_AS_INVALID);
 
     private static final String FORMER_COUNT = "m";
 
@@ -45,6 +51,12 @@ public enum Derivation {
     /** Returns the index after this prefix if the source has it at the given index, and otherwise that index. */
     public int skip(String source, int index) {
         return source.startsWith(prefix, index) ? index + prefix.length() : index;
+    }
+
+    /** Returns the index after the prefix of {@link #SINK} or one of {@link #INVALID}, or 0 if the source has none. */
+    public static int skipQueuePrefix(String source) {
+        return Math.max(
+                SINK.skip(source, 0), Math.max(CHOSEN_INVALID.skip(source, 0), STORED_AS_INVALID.skip(source, 0)));
     }
 
     /** Returns a shard's key for one group. It is neither stored nor sent. No filter contains U+0000 [MQTT-4.7.3-2]. */

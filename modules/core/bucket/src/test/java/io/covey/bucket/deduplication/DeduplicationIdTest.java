@@ -42,6 +42,8 @@ class DeduplicationIdTest {
             Derivation.CHOSEN_DEFERRED, "d>o:7",
             Derivation.REJECTED_FOR_DEFERRAL, "d-o:7",
             Derivation.QUEUED_AS_DEFERRED, "d+o:7",
+            Derivation.CHOSEN_INVALID, "v=o:7",
+            Derivation.STORED_AS_INVALID, "v+o:7",
             Derivation.REJECTION, "o:7!",
             Derivation.LOSS, "o:7?",
             Derivation.DEAD_LETTER, "o:7/dead-letters");

@@ -63,6 +63,7 @@ public enum FindingKind {
     SOURCE_FAILING(CRITICAL, "See `covey sources NAME`."),
     SOURCE_DEAD_LETTERS(WARNING, "See `covey sources NAME --dead-letters`."),
     GROUP_DEAD_LETTERS(WARNING, "See `covey groups NAME --dead-letters`."),
+    DEAD_LETTERS(WARNING, "Replay or purge them; see `covey dead-letters`."),
     VALIDATION_REJECTS(WARNING, "See `covey validations`."),
     SCHEMA_NOT_RELOADED(WARNING, "Correct the schema file; see `covey validations`."),
     TENANT_AT_QUOTA(WARNING, "See `covey tenants`."),

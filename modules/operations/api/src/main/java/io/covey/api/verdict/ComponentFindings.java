@@ -87,6 +87,14 @@ public final class ComponentFindings {
                 .found;
     }
 
+    /** Reports dead letters that belong to no component. The owner is the part of their queues' names before the dot. */
+    public static HealthFinding ofDeadLetters(String owner, long count, boolean full) {
+        return FindingKind.DEAD_LETTERS
+                .of(owner, count + " dead letters wait in " + owner + ".*" + (full ? ", which is at its limit" : ""))
+                .withCount(count)
+                .criticalIf(full);
+    }
+
     public static List<HealthFinding> of(TenantView tenant) {
         List<String> reached = new ArrayList<>();
         tenant.quotas().stream().filter(QuotaUsage::reached).forEach(each -> reached.add(each.quota()));

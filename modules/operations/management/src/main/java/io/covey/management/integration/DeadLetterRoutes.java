@@ -96,7 +96,7 @@ public final class DeadLetterRoutes implements Routes {
 
     private static DeadLetterQueueId parse(String name) {
         DeadLetterQueueId id = DeadLetterQueueId.parse(name);
-        if (id == null) {
+        if (id == null || (id.owner() == Owner.INVALID && !id.equals(DeadLetterQueueId.INVALID_MESSAGES))) {
             throw new ApiException(
                     NOT_FOUND, "'" + name + "' is no dead-letter queue; expected a name such as sinks.archive");
         }
@@ -109,6 +109,7 @@ public final class DeadLetterRoutes implements Routes {
                     case SINKS -> sinks.apply(id.name());
                     case SOURCES -> sources.apply(id.name());
                     case GROUPS -> groups.deadLetters(id.name());
+                    case INVALID -> groups.deadLetters.of(id);
                     case BRIDGES -> bridges.get().contains(id.name()) ? groups.deadLetters.of(id) : null;
                 };
         if (queue == null) {

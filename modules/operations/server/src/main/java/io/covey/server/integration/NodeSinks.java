@@ -2,6 +2,7 @@ package io.covey.server.integration;
 
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.deadletter.ClientDeadLetters;
 import io.covey.deadletter.DeadLetterMonitor;
 import io.covey.local.QueueSpill;
 import io.covey.observability.Metric;
@@ -33,6 +34,7 @@ public final class NodeSinks {
     private final ServerSettings settings;
     private final Backend backend;
     private final DeadLetterMonitor deadLetters = new DeadLetterMonitor(this::queueBytesMax);
+    private final ClientDeadLetters ofClients = new ClientDeadLetters(deadLetters);
     private final Sinks sinks;
     private final boolean spills;
     private volatile String dataId = "";
@@ -70,6 +72,10 @@ public final class NodeSinks {
     /** Returns the monitor of all dead letters, including those of sources, bridges and groups. */
     public DeadLetterMonitor deadLetters() {
         return deadLetters;
+    }
+
+    public ClientDeadLetters clientDeadLetters() {
+        return ofClients;
     }
 
     private long diskBytesMax() {

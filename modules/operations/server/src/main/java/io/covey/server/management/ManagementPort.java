@@ -13,6 +13,7 @@ import io.covey.config.ManagementKeys;
 import io.covey.config.NodeKeys;
 import io.covey.config.StorageKeys;
 import io.covey.control.FormatStatus;
+import io.covey.deadletter.ClientDeadLetters;
 import io.covey.management.ManagementServer;
 import io.covey.management.OpenApiRoutes;
 import io.covey.management.access.ManagementAccess;
@@ -75,6 +76,7 @@ import io.covey.server.backend.Backend;
 import io.covey.server.backend.NodeStorage;
 import io.covey.server.backend.RunningNode;
 import io.covey.server.integration.NodeGroups;
+import io.covey.server.integration.NodeSinks;
 import io.covey.server.reload.NextStartCheck;
 import io.covey.server.settings.ClusterReader;
 import io.covey.server.settings.LimitReader;
@@ -111,6 +113,7 @@ public final class ManagementPort {
     private final VerifiedPasswordCache passwords;
     private final NodeAdministration administration;
     private final Sinks sinks;
+    private final ClientDeadLetters clientDeadLetters;
     private final NodeGroups groups;
     private final Sources sources;
     private final Validations validations;
@@ -136,14 +139,15 @@ public final class ManagementPort {
             BrokerMetrics metrics,
             VerifiedPasswordCache passwords,
             NodeAdministration administration,
-            Sinks sinks,
+            NodeSinks sinks,
             NodeGroups groups,
             Sources sources,
             Validations validations,
             Backend backend,
             Supplier<ServerSettings> activeListeners) {
         this.administration = administration;
-        this.sinks = sinks;
+        this.sinks = sinks.sinks();
+        this.clientDeadLetters = sinks.clientDeadLetters();
         this.groups = groups;
         this.sources = sources;
         this.validations = validations;
@@ -409,11 +413,14 @@ public final class ManagementPort {
                                 group.name(), group.measured().deadLetters(), group.areDeadLettersFull())
                                 .stream())
                 .toList());
+        FindingSource ofClients = () -> Future.succeededFuture(clientDeadLetters.usage().stream()
+                .map(each -> ComponentFindings.ofDeadLetters(each.owner().label(), each.letters(), each.full()))
+                .toList());
         Stream<FindingSource> ofRoutes =
                 routes.stream().filter(FindingSource.class::isInstance).map(FindingSource.class::cast);
         status.useFindings(
                 ownFindings,
-                Stream.concat(ofRoutes, Stream.of(reports, ofGroups)).toList());
+                Stream.concat(ofRoutes, Stream.of(reports, ofGroups, ofClients)).toList());
         VerdictMetric.start(vertx, status, metrics);
     }
 

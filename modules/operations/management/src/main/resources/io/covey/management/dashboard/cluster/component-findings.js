@@ -86,6 +86,8 @@ export const COMPONENT_TEXTS = {
   source_failing: (it) => linked(it, 'sources', t('findings.sourceFailing', values(it))),
   source_dead_letters: (it) => linked(it, 'sources', t('findings.sourceDeadLetters', values(it)), t('common.deadLetters')),
   group_dead_letters: (it) => linked(it, 'declared', t('declared.hasDeadLetters', values(it)), t('common.deadLetters')),
+  dead_letters: (it) => ({title: t('deadLetters.waiting', values(it)), link: t('common.deadLetters'), href: address('dead-letters'),
+    text: it.severity === 'critical' && t('sinks.deadLettersFull')}),
   validation_rejects: (it) => linked(it, 'validations', t('findings.validationRejects', values(it)), t('validations.show')),
   schema_not_reloaded: (it) => linked(it, 'validations', t('findings.schemaNotReloaded', values(it)), t('validations.show')),
   tenant_at_quota: (it) => ({title: t('tenants.reached', values(it)), text: it.detail, link: t('tenants.show'),

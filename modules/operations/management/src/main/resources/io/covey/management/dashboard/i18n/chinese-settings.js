@@ -295,7 +295,7 @@ export default {
   'validations.*.schema-file': '包含 JSON Schema 的文件，代替 schema；文件变化时重新加载',
   'validations.*.condition': '消息必须满足的 SQL 表达式，写法与规则的 WHERE 子句相同',
   'validations.*.mode': 'enforce 拒绝无效消息；report 只计数、记录日志和追踪',
-  'validations.*.mqtt3-action': 'MQTT 3 无法报告拒绝：确认并丢弃消息，或断开客户端',
+  'validations.*.mqtt3-action': 'MQTT 3 无法报告拒绝；dead-letter：确认消息并保留为死信；drop：确认并丢弃消息；disconnect：关闭连接',
   'validations.*.max-payload-size': '超过此大小的载荷视为无效，且不会被解析',
   'bridges.*.address': '远程服务器或其多个节点的 host:port；前缀 mqtts:// 启用 TLS；默认端口为 1883，使用 TLS 时为 8883',
   'bridges.*.address-order': 'failover：使用第一个可达的地址；round-robin：每次新连接使用下一个地址',

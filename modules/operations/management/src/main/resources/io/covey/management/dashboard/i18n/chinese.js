@@ -649,6 +649,7 @@ const messages = {
   'sinks.lastFailure': '最近一次规则失败',
   'sinks.matched': '已匹配',
   'sinks.name': '名称',
+  'deadLetters.waiting': '{name}.* 中的死信：{n}',
   'deadLetters.queues': '有死信的队列',
   'deadLetters.receivers': '接收方',
   'sinks.noDeadLetters': '没有死信。',

@@ -650,6 +650,7 @@ const messages = {
   'sinks.lastFailure': 'Last rule failure',
   'sinks.matched': 'Matched',
   'sinks.name': 'Name',
+  'deadLetters.waiting': 'Dead letters in {name}.*: {n}',
   'deadLetters.queues': 'Queues with dead letters',
   'deadLetters.receivers': 'Receivers',
   'sinks.noDeadLetters': 'There are no dead letters.',

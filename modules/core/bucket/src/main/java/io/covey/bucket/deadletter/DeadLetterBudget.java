@@ -1,0 +1,16 @@
+package io.covey.bucket.deadletter;
+
+/** Decides the limits of the dead letters that shards store. A queue rejects letters from that size. Thread-safe. */
+public interface DeadLetterBudget {
+    /** Applies to a node that nothing measures. */
+    DeadLetterBudget UNLIMITED = new DeadLetterBudget() {};
+
+    /**
+     * Counts an invalid message, and returns the limit for its letter.
+     *
+     * @param publisher the message's tenant, or its client id if it has none
+     */
+    default long limitForInvalid(String publisher, long bytes) {
+        return Long.MAX_VALUE;
+    }
+}
