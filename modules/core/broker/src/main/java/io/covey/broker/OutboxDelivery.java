@@ -6,6 +6,8 @@ import io.covey.broker.delivery.MoveDelivery;
 import io.covey.broker.event.EventPublisher;
 import io.covey.broker.lane.Lane;
 import io.covey.broker.lane.Lanes;
+import io.covey.broker.tenant.LocalTenant;
+import io.covey.broker.tenant.ShardTenants;
 import io.covey.broker.will.WillDelivery;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeclarationCommand;
@@ -36,6 +38,7 @@ final class OutboxDelivery {
     private final EventLoop loop;
     private final NodeState state;
     private final Lanes lanes;
+    private final ShardTenants tenants;
     private final HintRouter hints;
     private final MoveDelivery moves;
     private final WillDelivery wills;
@@ -55,6 +58,7 @@ final class OutboxDelivery {
     OutboxDelivery(
             EventLoop loop,
             NodeState state,
+            ShardTenants tenants,
             Lanes lanes,
             HintRouter hints,
             MoveDelivery moves,
@@ -64,6 +68,7 @@ final class OutboxDelivery {
         this.loop = loop;
         this.state = state;
         this.lanes = lanes;
+        this.tenants = tenants;
         this.hints = hints;
         this.moves = moves;
         this.wills = wills;
@@ -123,7 +128,13 @@ final class OutboxDelivery {
             storeDeadLetter(key, origin, store);
         } else if (entry.effect() instanceof OutboxEffect.UpdateGroup each) {
             lanes.lane(each.update().target())
-                    .submit(new GroupCommand.Update(each.update(), entry.number()), true, result -> done(key, true));
+                    .submit(new GroupCommand.Update(each.update(), entry.number()), true, result -> {
+                        if (result instanceof Result.Fenced) {
+                            leave(key); // the next Tick lists it again
+                        } else {
+                            done(key, true);
+                        }
+                    });
         } else if (entry.effect() instanceof OutboxEffect.PublishDelayed due) {
             delayed.publish(origin, due, () -> done(key, true));
         } else if (entry.effect() instanceof OutboxEffect.PublishEvents page) {
@@ -162,7 +173,9 @@ final class OutboxDelivery {
     }
 
     private void storeDeadLetter(EntryKey key, DeduplicationId origin, OutboxEffect.StoreDeadLetter store) {
-        Command command = new DeclarationCommand.StoreDeadLetter(store, origin);
+        long bytesMax = store.isAbandoned() ? limitForBacklog(store) : store.bytesMax();
+        Command command = new DeclarationCommand.StoreDeadLetter(
+                new OutboxEffect.StoreDeadLetter(store.from(), store.letter(), bytesMax, store.repeatable()), origin);
         lane(lanes.partitionOfClient(store.queue())).submit(command, true, result -> {
             if (result instanceof Result.Done) {
                 done(key, true);
@@ -171,6 +184,14 @@ final class OutboxDelivery {
                         .submit(new SharedCommand.DeclineTransfer(key.number, false, -1), true, declined -> done(key));
             }
         });
+    }
+
+    /** A dead letter would outlast the deletion of its tenant. */
+    private long limitForBacklog(OutboxEffect.StoreDeadLetter store) {
+        LocalTenant tenant = tenants.of(store.letter().message().topic());
+        return tenant != null && tenant.isDeleted()
+                ? 0
+                : state.deadLetterBudget().limitForBacklog(store.from().name());
     }
 
     private void done(EntryKey key) {

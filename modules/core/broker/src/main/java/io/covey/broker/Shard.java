@@ -265,6 +265,7 @@ final class Shard implements ShardLifecycle {
         this.outbox = new OutboxDelivery(
                 loop,
                 state,
+                tenants,
                 lanes,
                 hints,
                 moves,

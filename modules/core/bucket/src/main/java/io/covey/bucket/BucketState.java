@@ -304,6 +304,7 @@ public final class BucketState {
             case APPEND_TO_GROUP -> appendToGroup((GroupCommand.Append) command, nowMillis);
             case ATTACH_TO_GROUP -> groups.attach((GroupCommand.Attach) command);
             case CHECK_CLAIM -> groups.check((GroupCommand.CheckClaim) command);
+            case FORGET_EPOCH -> groups.current().forgetEpoch((GroupCommand.ForgetEpoch) command);
             case SETTLE_LOANS -> groups.queues().settle((GroupCommand.Settle) command, nowMillis);
             case UPDATE_GROUP -> groups.queues().update((GroupCommand.Update) command, nowMillis);
             case DECLARE_GROUP -> groups.declarations().declare((DeclarationCommand.Declare) command);

@@ -10,6 +10,7 @@ import io.covey.bucket.command.LoanReport;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
+import io.covey.bucket.deadletter.MessageLetter;
 import io.covey.bucket.model.GroupClaim;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.GroupLayout;
@@ -99,6 +100,14 @@ public final class RandomGroupCommands {
     /** Returns the commands that end all groups. */
     public List<Command> leaveAll() {
         List<Command> batch = new ArrayList<>();
+        while (!feeds.isEmpty()) {
+            batch.add(settle(0, true));
+        }
+        batch.add(new GroupCommand.ForgetEpoch(FILTERS.get(0), CLIENTS.get(0), lastNumber));
+        if (declares) {
+            batch.add(new DeclarationCommand.AppendDeadLetter(
+                    MessageLetter.INVALID_QUEUE, commands.message(0, 1), null, 1_000));
+        }
         for (String filter : FILTERS) {
             CLIENTS.forEach(id -> batch.add(leave(filter, id)));
             if (declares) {

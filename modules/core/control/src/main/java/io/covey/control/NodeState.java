@@ -29,7 +29,7 @@ public final class NodeState {
     private volatile MembershipView members;
     private volatile Set<Long> departedLeaseHolders = Set.of();
     private volatile boolean storageFull;
-    private volatile DeadLetterBudget deadLetterBudget = DeadLetterBudget.UNLIMITED;
+    private volatile DeadLetterBudget deadLetterBudget = DeadLetterBudget.UNMEASURED;
     private volatile Predicate<Message> bridgeLoopDetector = message -> false;
     private volatile boolean configured = true;
     private volatile boolean catchingUp;

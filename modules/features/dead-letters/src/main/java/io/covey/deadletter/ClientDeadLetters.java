@@ -28,6 +28,7 @@ public final class ClientDeadLetters implements DeadLetterBudget {
     private static final int PUBLISHER_SLOTS = 4_096;
 
     private final DeadLetterMonitor monitor;
+    private final boolean keepsBacklogs;
     private final AtomicLongArray invalidBytes = new AtomicLongArray(PUBLISHER_SLOTS);
     private final Map<Integer, List<Result.SinkQueueList.Queue>> listings = new ConcurrentHashMap<>();
     private Set<Integer> polling = ConcurrentHashMap.newKeySet();
@@ -39,7 +40,8 @@ public final class ClientDeadLetters implements DeadLetterBudget {
     /** The size of all queues of one owner. */
     public record Usage(Owner owner, long letters, long bytes, boolean full) {}
 
-    public ClientDeadLetters(DeadLetterMonitor monitor) {
+    public ClientDeadLetters(DeadLetterMonitor monitor, boolean keepsBacklogs) {
+        this.keepsBacklogs = keepsBacklogs;
         this.monitor = monitor;
     }
 
@@ -59,6 +61,13 @@ public final class ClientDeadLetters implements DeadLetterBudget {
         return before > limit / FLOOD_DIVISOR ? limit / 2 : limit;
     }
 
+    @Override
+    public long limitForBacklog(String filter) {
+        stored = true;
+        long limit = monitor.reserve();
+        return keepsBacklogs && bytesOf(Owner.BACKLOGS) < limit ? limit : 0;
+    }
+
     /** Returns the owners that had dead letters at the last poll. */
     public List<Usage> usage() {
         return usage;
@@ -67,7 +76,8 @@ public final class ClientDeadLetters implements DeadLetterBudget {
     /** Evaluates the last listings of the partitions, and requests the next. Does not block. */
     public synchronized void poll() {
         long before = bytesOf(Owner.INVALID);
-        usage = Stream.of(measure(Owner.INVALID, DeadLetterQueueId.INVALID_MESSAGES.name()))
+        usage = Stream.of(
+                        measure(Owner.INVALID, DeadLetterQueueId.INVALID_MESSAGES.name()), measure(Owner.BACKLOGS, "*"))
                 .filter(each -> each.letters > 0)
                 .toList();
         if (bytesOf(Owner.INVALID) < before) { // a replay or a purge

@@ -72,8 +72,8 @@ public final class DeadLetterMonitor {
                     now.queue,
                     bytes,
                     now.bytesMax,
-                    now.queue,
-                    owner == Owner.BRIDGES || owner == Owner.INVALID
+                    owner == Owner.BACKLOGS ? "" : now.queue,
+                    owner == Owner.BRIDGES || owner == Owner.INVALID || owner == Owner.BACKLOGS
                             ? "storage.max-size"
                             : now.queue + ".dead-letter-bytes");
         }

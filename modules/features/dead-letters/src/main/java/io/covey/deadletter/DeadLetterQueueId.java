@@ -16,6 +16,8 @@ public record DeadLetterQueueId(Owner owner, String name) {
         SOURCES(SessionKind.SINK_QUEUE, "$source/"),
         /** The client id has the group's filter in place of its name. */
         GROUPS(SessionKind.SINK_QUEUE, "$group:"),
+        /** What the last member of an undeclared group has left behind. The name is the group's filter. */
+        BACKLOGS(SessionKind.SINK_QUEUE, "$backlog:"),
         /** Has only {@link #INVALID_MESSAGES}. */
         INVALID(SessionKind.SINK_QUEUE, "$invalid/"),
         SINKS(SessionKind.SINK_QUEUE, ""),
@@ -66,7 +68,7 @@ public record DeadLetterQueueId(Owner owner, String name) {
     String receivers() {
         return switch (owner) {
             case SOURCES, INVALID -> "all subscribers";
-            case GROUPS -> name;
+            case GROUPS, BACKLOGS -> name;
             case SINKS, BRIDGES -> toString();
         };
     }

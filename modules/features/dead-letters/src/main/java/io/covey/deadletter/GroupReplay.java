@@ -48,7 +48,7 @@ final class GroupReplay extends SinkQueueReplay {
 
     private void appended(Result result) {
         if (!(result instanceof Result.Appended appended)) {
-            fail("the group is no longer declared");
+            fail("the group has no member and is not declared");
             return;
         }
         expired += appended.dropped();

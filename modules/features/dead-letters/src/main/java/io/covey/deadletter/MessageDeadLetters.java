@@ -31,7 +31,7 @@ public final class MessageDeadLetters {
 
     private DeadLetter decode(DeadLetterQueueId queue, Message stored) {
         long failedAtMillis = stored.publishedAtMillis();
-        if (queue.owner() == DeadLetterQueueId.Owner.GROUPS) {
+        if (queue.owner() == DeadLetterQueueId.Owner.GROUPS || queue.owner() == DeadLetterQueueId.Owner.BACKLOGS) {
             GroupDeadLetter letter = GroupDeadLetter.ofStored(stored);
             return DeadLetter.of(failedAtMillis, letter.reason(), letter.member(), letter.message(), wallMillis);
         }
@@ -44,7 +44,7 @@ public final class MessageDeadLetters {
     private static DeadLetterReplay replay(DeadLetterQueueId queue, Node node, long max) {
         SinkPort port = node.sinkPorts().get(node.operatorShard());
         return switch (queue.owner()) {
-            case GROUPS -> new GroupReplay(queue, max, port);
+            case GROUPS, BACKLOGS -> new GroupReplay(queue, max, port);
             case INVALID -> new InvalidReplay(max, port);
             case BRIDGES -> new BridgeReplay(node, queue.name(), max);
             case SINKS, SOURCES -> throw new IllegalArgumentException("the replay of " + queue + " needs its rule");

@@ -58,7 +58,7 @@ class SinkBudgetTest {
 
     @Test
     void aFloodOfInvalidMessagesLeavesHalfOfTheQueueToOthers() {
-        ClientDeadLetters budget = new ClientDeadLetters(new DeadLetterMonitor(() -> 16 * 6_400));
+        ClientDeadLetters budget = new ClientDeadLetters(new DeadLetterMonitor(() -> 16 * 6_400), true);
 
         assertThat(budget.limitForInvalid("flood", 101)).isEqualTo(6_400);
         assertThat(budget.limitForInvalid("flood", 1)).isEqualTo(3_200);

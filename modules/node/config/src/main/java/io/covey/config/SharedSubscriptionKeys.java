@@ -21,6 +21,11 @@ public final class SharedSubscriptionKeys {
             .describe("strategies of single groups, as NAME=STRATEGY for $share/NAME/, such as billing=hash-client-id")
             .list("");
 
+    public static final Key<String> ABANDONED_BACKLOG = KEYS.define("mqtt.shared.abandoned-backlog")
+            .describe("action on the messages of an undeclared group when its last member leaves; dead-letter: keep"
+                    + " them for the operator; drop: discard them")
+            .choice("dead-letter", List.of("dead-letter", "drop"));
+
     public static final Key<Duration> STALL_TIMEOUT = KEYS.define("mqtt.shared.stall-timeout")
             .describe("how long a sticky or hashed group waits for a member that acknowledges nothing or skips a"
                     + " message, before other members get the later messages")

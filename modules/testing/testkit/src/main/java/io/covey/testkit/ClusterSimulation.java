@@ -5,6 +5,7 @@ import io.covey.testkit.check.History;
 import io.covey.testkit.check.Missing;
 import io.covey.testkit.client.BadNeighbours;
 import io.covey.testkit.client.ClientPopulation;
+import io.covey.testkit.client.SimulatedBacklog;
 import io.covey.testkit.client.SimulatedBroadcasts;
 import io.covey.testkit.client.SimulatedClient;
 import io.covey.testkit.client.SimulatedEventReader;
@@ -255,6 +256,9 @@ public final class ClusterSimulation {
 
     private @Nullable SimulatedFeature chooseFeature() {
         SimulatedClient.Environment world = new SimulatedClient.Environment(events, history, hosts);
+        if (SimulatedBacklog.isPartOf(seed, tampering)) {
+            return new SimulatedBacklog(world, tampering);
+        }
         if (SimulatedJobs.arePartOf(seed, tampering)) {
             return new SimulatedJobs(world, tampering);
         }

@@ -47,7 +47,8 @@ final class StuckSessionDetector {
         wait = reason;
         boolean isOwn = reason.cause() == DeliveryWait.Cause.OWN_BYTES
                 || reason.cause() == DeliveryWait.Cause.ISOLATION
-                || reason.cause() == DeliveryWait.Cause.RETRY_DELAY;
+                || reason.cause() == DeliveryWait.Cause.RETRY_DELAY
+                || reason.cause() == DeliveryWait.Cause.BACKLOG_WITHHELD;
         if (isOverdue(!isOwn, nowMillis) && !stuck) {
             foundAtMillis = nowMillis;
             times++;

@@ -1,6 +1,7 @@
 package io.covey.broker.shared;
 
 import io.covey.broker.lane.Lane;
+import io.covey.bucket.command.Command;
 import io.covey.bucket.command.GroupCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
@@ -164,8 +165,25 @@ public final class SharedMemberships {
         return result -> {
             if (reportIfForeign(subscription.filter(), result)) {
                 connection.withdraw(subscription.filter());
+            } else if (result instanceof Result.Superseded other
+                    && connection.session().isOpen()) {
+                replaceIfLost(subscription.filter(), other.epoch());
             }
         };
+    }
+
+    /**
+     * Lets the next join replace a member with a higher epoch, if this connection still has the client's session. A real
+     * successor would have taken that before it joined, so the member's session was lost with its partition.
+     */
+    private void replaceIfLost(String filter, long epoch) {
+        connection.session().lane().submit(new Command.DescribeSession(connection.clientId()), true, result -> {
+            if (result instanceof Result.SessionDescribed described
+                    && described.session() != null
+                    && described.session().epoch() == connection.session().epoch()) {
+                groups.submit(filter, new GroupCommand.ForgetEpoch(filter, connection.clientId(), epoch), done -> {});
+            }
+        });
     }
 
     /**

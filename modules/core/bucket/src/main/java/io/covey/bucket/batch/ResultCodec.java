@@ -60,6 +60,7 @@ public final class ResultCodec {
             case SUBSCRIPTIONS_CHANGED -> writeSubscriptionsChanged(out, (Result.SubscriptionsChanged) result);
             case APPENDED -> writeAppended(out, (Result.Appended) result);
             case DISPATCHED -> writeDispatched(out, (Result.Dispatched) result);
+            case SUPERSEDED -> out.varLong(((Result.Superseded) result).epoch());
             case QOS2_RECEIVED -> writeQos2Received(out, (Result.Qos2Received) result);
             case MESSAGE_ID_CLAIMED -> writeMessageId(out, (Result.MessageIdClaimed) result);
             case QOS2_RELEASED -> writeQos2Released(out, (Result.Qos2Released) result);
@@ -131,6 +132,7 @@ public final class ResultCodec {
             case SUBSCRIPTIONS_CHANGED -> new Result.SubscriptionsChanged(ListCodec.read(in, ByteReader::bool));
             case APPENDED -> readAppended(in);
             case DISPATCHED -> readDispatched(in);
+            case SUPERSEDED -> new Result.Superseded(in.varLong());
             case QOS2_RECEIVED -> readQos2Received(in);
             case MESSAGE_ID_CLAIMED -> new Result.MessageIdClaimed(in.varLong(), in.varLong(), in.bool(), in.string());
             case QOS2_RELEASED -> new Result.Qos2Released(in.bool(), in.varLong(), in.varLong());

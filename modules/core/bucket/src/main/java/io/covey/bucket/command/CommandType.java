@@ -70,6 +70,7 @@ public enum CommandType {
     APPEND_DEAD_LETTER(43),
     REPLAY_DEAD_LETTERS(82),
     CHECK_CLAIM(83),
+    FORGET_EPOCH(44),
     EVICT_MESSAGES(96),
     ENFORCE_LIMITS(97),
     LIST_SESSIONS(98),
@@ -277,6 +278,7 @@ public enum CommandType {
             case RANK_SLICE -> MaintenanceCommand.RankSlice.read(in);
             case READ_TENANTS -> MaintenanceCommand.ReadTenants.read(in);
             case TRIM_TENANT -> MaintenanceCommand.TrimTenant.read(in);
+            case FORGET_EPOCH -> GroupCommand.ForgetEpoch.read(in);
             case APPEND_DEAD_LETTER -> DeclarationCommand.AppendDeadLetter.read(in);
             case PURGE_TENANT_LETTERS -> MaintenanceCommand.PurgeTenantLetters.read(in, tag);
             case START_MOVE -> MaintenanceCommand.StartMove.read(in);

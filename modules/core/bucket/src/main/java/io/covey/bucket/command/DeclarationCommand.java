@@ -101,7 +101,7 @@ public sealed interface DeclarationCommand extends Command.SharedBase {
     /**
      * Appends dead letters to their group again, until one does not fit. Returns {@link Result.Appended} with the number
      * of letters that the group has taken, of which it has dropped the expired ones,
-     * or {@link Result.Fenced} if it is not declared.
+     * or {@link Result.Fenced} if it has neither a declaration nor a member.
      *
      * @param source the identity of the dead-letter queue
      * @param firstSequence the first letter's sequence in that queue; the others follow without gaps

@@ -182,4 +182,29 @@ public sealed interface GroupCommand extends Command.SharedBase {
             return new CheckClaim(in.string(), in.string(), in.varLong(), GroupClaim.read(in));
         }
     }
+
+    /**
+     * Lets any session of a client replace the member with this epoch, whose session is known to be lost. Returns {@link
+     * Result.Done}.
+     */
+    record ForgetEpoch(String filter, String clientId, long epoch) implements GroupCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.FORGET_EPOCH;
+        }
+
+        @Override
+        public int formatMin() {
+            return FormatVersion.LOST_MEMBERS;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(filter).string(clientId).varLong(epoch);
+        }
+
+        static ForgetEpoch read(ByteReader in) {
+            return new ForgetEpoch(in.string(), in.string(), in.varLong());
+        }
+    }
 }

@@ -8,7 +8,8 @@ import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
 
 /**
- * A message that the members of a declared group have failed to process.
+ * A message that the members of a declared group have failed to process, or that the last member of another group
+ * has left behind.
  *
  * @param tag see {@link LoanTag}; it includes the last failure
  * @param cause why the last delivery failed
@@ -28,7 +29,9 @@ public record GroupDeadLetter(int tag, Cause cause, String member, Message messa
         DISCONNECT("the member disconnected before it acknowledged the message"),
         REJECTED("the member rejected it with a reason code"),
         NODE_LOST("the member's node failed, and the QoS forbids another delivery"),
-        STOPPED("the member disconnected cleanly before it acknowledged the message");
+        STOPPED("the member disconnected cleanly before it acknowledged the message"),
+        /** Requires {@code FormatVersion.DEAD_LETTERS}. */
+        ABANDONED("the last member left the group");
 
         private final String description;
 
@@ -48,7 +51,9 @@ public record GroupDeadLetter(int tag, Cause cause, String member, Message messa
 
     /** Describes the failure for an operator. */
     public String reason() {
-        return "delivery " + LoanTag.failures(tag) + " failed: " + cause.description;
+        return cause == Cause.ABANDONED
+                ? cause.description
+                : "delivery " + LoanTag.failures(tag) + " failed: " + cause.description;
     }
 
     /** Returns the entry for the dead-letter queue. It does not expire with the message. */

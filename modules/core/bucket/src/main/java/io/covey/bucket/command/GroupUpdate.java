@@ -57,11 +57,19 @@ public sealed interface GroupUpdate {
         }
     }
 
-    /** Deletes a part with its messages. */
-    record Delete(QueueName part) implements GroupUpdate {
+    /**
+     * Deletes a part.
+     *
+     * @param keepsMessages whether its messages first become dead letters, which requires {@code FormatVersion.DEAD_LETTERS}
+     */
+    record Delete(QueueName part, boolean keepsMessages) implements GroupUpdate {
+        public Delete(QueueName part) {
+            this(part, false);
+        }
+
         @Override
         public void write(ByteWriter out) {
-            part.write(out.u8(2));
+            part.write(out.u8(keepsMessages ? 6 : 2));
         }
     }
 
@@ -118,10 +126,10 @@ public sealed interface GroupUpdate {
                         in.bool(),
                         GroupSize.read(in),
                         tag == 5 ? GroupDeclaration.read(in) : null);
-            case 2 -> new Delete(QueueName.read(in));
+            case 2, 6 -> new Delete(QueueName.read(in), tag == 6);
             case 3 -> new Size(QueueName.read(in), GroupLayout.read(in), GroupSize.read(in));
             case 4 -> new Unlock(QueueName.read(in), ListCodec.read(in, EndedSession::read));
-            default -> throw new UnknownFormatException("a group update", tag, 5);
+            default -> throw new UnknownFormatException("a group update", tag, 6);
         };
     }
 }

@@ -129,7 +129,7 @@ public sealed interface OutboxEffect {
     }
 
     /**
-     * Moves a message of a declared group to its dead letters with {@link DeclarationCommand.StoreDeadLetter}.
+     * Moves a message of a group to its dead letters with {@link DeclarationCommand.StoreDeadLetter}.
      *
      * @param from the queue that has lent the message
      * @param bytesMax the limit of the dead-letter queue
@@ -140,7 +140,14 @@ public sealed interface OutboxEffect {
 
         /** Returns the client id of the dead-letter queue. */
         public String queue() {
-            return GroupDeclaration.deadLetterQueue(from.name());
+            return isAbandoned()
+                    ? GroupDeclaration.backlogQueue(from.name())
+                    : GroupDeclaration.deadLetterQueue(from.name());
+        }
+
+        /** Returns whether the group has lost its last member. The shard then sets the limit, and the message has no loan. */
+        public boolean isAbandoned() {
+            return letter.cause() == GroupDeadLetter.Cause.ABANDONED;
         }
 
         @Override

@@ -366,6 +366,14 @@ public sealed interface Result {
         }
     }
 
+    /** The result of a {@link SharedCommand.Join} that is ignored, because the member is another session with a higher epoch. */
+    record Superseded(long epoch) implements Result {
+        @Override
+        public ResultType type() {
+            return ResultType.SUPERSEDED;
+        }
+    }
+
     /**
      * The result of {@link EventCommand.ClaimMessageId}. The numbers are like those of {@link Qos2Received}.
      *

@@ -2,8 +2,8 @@ package io.covey.bucket.deadletter;
 
 /** Decides the limits of the dead letters that shards store. A queue rejects letters from that size. Thread-safe. */
 public interface DeadLetterBudget {
-    /** Applies to a node that nothing measures. */
-    DeadLetterBudget UNLIMITED = new DeadLetterBudget() {};
+    /** Applies to a node that nothing measures. It keeps invalid messages, and no backlogs. */
+    DeadLetterBudget UNMEASURED = new DeadLetterBudget() {};
 
     /**
      * Counts an invalid message, and returns the limit for its letter.
@@ -12,5 +12,10 @@ public interface DeadLetterBudget {
      */
     default long limitForInvalid(String publisher, long bytes) {
         return Long.MAX_VALUE;
+    }
+
+    /** Returns the limit for the backlog of a group whose last member has left, or 0 to drop it. */
+    default long limitForBacklog(String filter) {
+        return 0;
     }
 }

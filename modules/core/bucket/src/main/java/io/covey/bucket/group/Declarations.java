@@ -57,6 +57,7 @@ public final class Declarations {
             }
         }
         group.spreadAfter = declare.spreadAfter();
+        groups.resume(group);
         group.queue.setDeclaration(declare.declaration());
         groups.receiversChanged(group);
         return groups.isDeletingParts(group) ? EmptyResults.FENCED : EmptyResults.DONE;
@@ -86,13 +87,13 @@ public final class Declarations {
 
     private void remove(Group group) {
         group.queue.setDeclaration(null);
-        groups.receiversChanged(group);
+        groups.receiversChanged(group, false); // the operator has confirmed the deletion
     }
 
     /** Appends dead letters to the home queue, also in a spread group: they are out of order anyway. */
     public Result replay(DeclarationCommand.ReplayDeadLetters replay, long nowMillis) {
         Group group = groups.homes.get(replay.filter());
-        if (group == null || !group.isDeclared()) {
+        if (group == null || !(groups.context.keepsBacklogs() ? group.hasReceiver() : group.isDeclared())) {
             return EmptyResults.FENCED;
         }
         long first = replay.firstSequence();
@@ -148,7 +149,7 @@ public final class Declarations {
         for (SessionState session : sinkQueues) {
             String filter = GroupDeclaration.groupOfDeadLetters(session.clientId());
             DurableState letters = session.durable();
-            if (filter != null && letters != null) {
+            if (filter != null && letters != null && !GroupDeclaration.isBacklogQueue(session.clientId())) {
                 items.add(new DeclaredGroupsQuery.Item(
                         filter,
                         null,

@@ -1,8 +1,10 @@
 package io.covey.bucket.group;
 
 import io.covey.bucket.command.GroupCommand;
+import io.covey.bucket.command.LoanReport;
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupClaim;
 import io.covey.bucket.model.GroupLayout;
@@ -211,8 +213,46 @@ final class Group implements GroupHome {
                 && limits.queueBytesMax() >= SPREAD_LIMIT_BYTES_MIN;
     }
 
+    /** Keeps the backlog from a new QoS 0 member, which cannot acknowledge it, if others can. It attaches to no part meanwhile. */
+    void withholdBacklog(LoanHolder holder, Membership member) {
+        if (member.qos() == QoS.AT_MOST_ONCE
+                && membersAboveQos0 > 0
+                && size().messages() > 0
+                && context.memory().hasFormat(FormatVersion.WITHHELD_BACKLOGS)) {
+            holder.closedAtMillis = context.memory().delivery().nowMillis();
+            setWithheld(holder, true);
+        }
+    }
+
+    private void setWithheld(LoanHolder holder, boolean now) {
+        holder.withheld = now;
+        queue.loans.holders.changed();
+        queue.loans.holders.relist(holder);
+        queue.reviewSetAside();
+    }
+
+    private void reviewWithheld(LoanHolder holder) {
+        Membership member = members.get(holder.clientId());
+        GroupSize size = size();
+        if (member == null
+                || member.qos() != QoS.AT_MOST_ONCE
+                || membersAboveQos0 == 0
+                || size.messages() == 0
+                || size.oldestAtMillis() > holder.closedAtMillis) {
+            setWithheld(holder, false);
+        } else if (!holder.has(LoanReport.CLOSED)) {
+            holder.notifyWait = DeliveryWait.of(DeliveryWait.Cause.BACKLOG_WITHHELD);
+            context.grants().remind(holder, 0);
+        }
+    }
+
     void tick(long nowMillis) {
         appendedSinceTick = 0;
+        for (LoanHolder holder : queue.loans.holders.all()) {
+            if (holder.withheld) {
+                reviewWithheld(holder);
+            }
+        }
         queue.tick(nowMillis);
         if (spread != null) {
             spread.tick(nowMillis);

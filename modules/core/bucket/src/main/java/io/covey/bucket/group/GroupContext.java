@@ -1,10 +1,14 @@
 package io.covey.bucket.group;
 
+import io.covey.bucket.command.GroupDeadLetter;
 import io.covey.bucket.command.GroupUpdate;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.QueueName;
 import io.covey.bucket.outbox.Outbox;
 import io.covey.bucket.queue.SpillIndex;
+import io.covey.protocol.Message;
 import java.util.ArrayDeque;
 import java.util.Map;
 
@@ -32,5 +36,16 @@ record GroupContext(
     /** Sends an update, and returns its outbox number. A sender has one in flight for each part, and one deletion. */
     long send(GroupUpdate update) {
         return outbox.addBounded(new OutboxEffect.UpdateGroup(update));
+    }
+
+    /** Returns whether the backlog of a group without members becomes dead letters. */
+    boolean keepsBacklogs() {
+        return memory.hasFormat(FormatVersion.DEAD_LETTERS);
+    }
+
+    /** Sends a message of a group without members to its dead letters, and returns the outbox number. */
+    long abandon(QueueName from, int tag, Message message) {
+        GroupDeadLetter letter = new GroupDeadLetter(tag, GroupDeadLetter.Cause.ABANDONED, message);
+        return outbox.addBounded(new OutboxEffect.StoreDeadLetter(from, letter, 0, false));
     }
 }

@@ -41,7 +41,7 @@ final class GroupPart {
     /** Reports the size to the group's home if it has changed. */
     void reportSize() {
         GroupSize size = queue.size();
-        if (!size.equals(reported) && !context.isPending(report)) {
+        if (queue.abandoned == null && !size.equals(reported) && !context.isPending(report)) {
             reported = size;
             report = context.send(new GroupUpdate.Size(queue.name(), layout, size));
         }

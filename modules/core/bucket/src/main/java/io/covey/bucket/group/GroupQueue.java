@@ -34,7 +34,16 @@ final class GroupQueue implements GroupBacklog.Owner {
     private static final int BYTES = 640;
     private static final int WAIT_REPORT_MILLIS = 2_000;
 
+    // The flags of a snapshot.
+    private static final int OPEN = 1;
+    private static final int ABANDONED = 2;
+
     final QueueLoans loans;
+
+    /** Null unless the group has lost its last member while this queue had messages. */
+    @Nullable
+    AbandonedBacklog abandoned;
+
     private final GroupContext context;
     private final GroupBacklog waiting;
     private @Nullable GroupBacklog setAside;
@@ -235,12 +244,12 @@ final class GroupQueue implements GroupBacklog.Owner {
 
     @Override
     public boolean isOffline() {
-        return view().active.isEmpty();
+        return abandoned == null && view().active.isEmpty();
     }
 
     @Override
     public int refillCount(long nextBytes) {
-        return open && loans.mayLend(nextBytes) ? LOOKAHEAD : 0;
+        return abandoned != null || (open && loans.mayLend(nextBytes)) ? LOOKAHEAD : 0;
     }
 
     @Override
@@ -304,7 +313,11 @@ final class GroupQueue implements GroupBacklog.Owner {
     }
 
     void finishBatch(int lookahead, long nowMillis) {
-        assign(lookahead, nowMillis);
+        if (abandoned == null) {
+            assign(lookahead, nowMillis);
+        } else {
+            abandoned.advance(nowMillis);
+        }
         touched = false;
     }
 
@@ -372,7 +385,7 @@ final class GroupQueue implements GroupBacklog.Owner {
         }
         loans.tick(nowMillis);
         reportWaits(nowMillis);
-        if (loans.count() > 0 || !waiting.backlog().isEmpty() || reviewing) {
+        if (loans.count() > 0 || !waiting.backlog().isEmpty() || reviewing || abandoned != null) {
             touch();
         }
     }
@@ -396,8 +409,25 @@ final class GroupQueue implements GroupBacklog.Owner {
         });
     }
 
+    /** Returns whether any message waits, or may return from a connection or a transfer. */
+    boolean hasMessages() {
+        return backlogs().stream().anyMatch(each -> !each.backlog().isEmpty())
+                || loans.holders.all().stream()
+                        .flatMap(holder -> holder.loans.stream())
+                        .anyMatch(loan -> loan.state != Loan.State.TRANSFERRED);
+    }
+
+    /** Stops lending, and starts to move the messages to the dead letters. */
+    void abandon() {
+        if (abandoned == null) {
+            abandoned = new AbandonedBacklog(this, context, 0);
+            touch();
+        }
+    }
+
     /** Drops and reports all messages, because no member is left to receive them. */
     void clear() {
+        abandoned = null;
         loans.clear();
         backlogs().forEach(GroupBacklog::clearWaiting);
     }
@@ -412,7 +442,11 @@ final class GroupQueue implements GroupBacklog.Owner {
         policy.write(out);
         others.write(out);
         GroupDeclaration.write(declaration, out);
-        out.bool(open).bool(reviewing).bool(selective).bool(setAside != null);
+        out.u8((open ? OPEN : 0) | (abandoned == null ? 0 : ABANDONED));
+        if (abandoned != null) {
+            out.varLong(abandoned.lastLetter);
+        }
+        out.bool(reviewing).bool(selective).bool(setAside != null);
         backlogs().forEach(backlog -> backlog.backlog().write(snapshot));
         loans.holders.write(snapshot);
     }
@@ -422,7 +456,9 @@ final class GroupQueue implements GroupBacklog.Owner {
         policy = SharedPolicy.read(in);
         others = GroupSize.read(in);
         declaration = snapshot.format() >= ReplayedFormat.DECLARED_GROUPS ? GroupDeclaration.read(in) : null;
-        open = in.bool();
+        int flags = in.u8();
+        open = (flags & OPEN) != 0;
+        abandoned = (flags & ABANDONED) == 0 ? null : new AbandonedBacklog(this, context, in.varLong());
         reviewing = in.bool();
         selective = in.bool();
         if (in.bool()) {
@@ -441,7 +477,7 @@ final class GroupQueue implements GroupBacklog.Owner {
 
         @Override
         public boolean isOffline() {
-            return !reviewing || GroupQueue.this.isOffline();
+            return abandoned == null && (!reviewing || GroupQueue.this.isOffline());
         }
 
         @Override

@@ -68,7 +68,7 @@ public final class GroupQueueCommands {
                     : redirect(NOT_MATCHED, List.of(name.name()), null, nowMillis);
         }
         GroupPart part = groups.parts.get(name);
-        if (part == null || part.layout.generation() != append.generation()) {
+        if (part == null || part.queue.abandoned != null || part.layout.generation() != append.generation()) {
             return EmptyResults.FENCED;
         }
         DeduplicationId origin = append.origin();
@@ -108,7 +108,9 @@ public final class GroupQueueCommands {
     public Result attach(GroupCommand.Attach attach) {
         GroupQueue queue = groups.queue(attach.queue());
         GroupCommand.Attachment connection = attach.connection();
-        if (queue == null || queue.loans.holders.find(connection.shard(), connection.feed()) != null) {
+        if (queue == null
+                || queue.abandoned != null
+                || queue.loans.holders.find(connection.shard(), connection.feed()) != null) {
             return EmptyResults.FENCED;
         }
         if (!queue.isHome()) {
@@ -128,6 +130,7 @@ public final class GroupQueueCommands {
         }
         LoanHolder holder = queue.loans.attach(attach);
         group.spreadAfter = attach.spreadAfter();
+        group.withholdBacklog(holder, member);
         if (group.spread != null) {
             group.spread.announce(holder);
         }
@@ -152,7 +155,8 @@ public final class GroupQueueCommands {
 
     private Result.Settled.Outcome detached(QueueName queue, LoanReport report) {
         LoanReport.Recall recall = report.recall();
-        if (report.has(LoanReport.LEAVING)) { // the loans of others were reported when the group ended
+        // The loans of others were reported when the group ended. If it keeps backlogs, all have become dead letters.
+        if (report.has(LoanReport.LEAVING) && !context.keepsBacklogs()) {
             groups.reportEnded(queue.name(), report.boundCount() + (recall == null ? 0 : recall.messages()));
         }
         return new Result.Settled.Outcome(report.feed(), Result.Settled.Outcome.DETACHED, 0, 0, 0);
@@ -173,6 +177,7 @@ public final class GroupQueueCommands {
             GroupContext.Transfer transfer = context.transfers().remove(decline.number());
             if (transfer == null) {
                 groups.reportEnded(effect.from().name(), List.of(effect.letter().message()));
+                continueAbandoned(effect);
             } else {
                 transfer.loans().failures.declined(transfer.holder(), transfer.loan(), effect);
             }
@@ -187,6 +192,8 @@ public final class GroupQueueCommands {
             transfer.loans().release(transfer.holder(), transfer.loan());
         } else if (transfer != null) {
             transfer.loans().transferDecided(transfer.holder(), transfer.loan(), null);
+        } else if (context.outbox().find(number) instanceof OutboxEffect.StoreDeadLetter effect) {
+            continueAbandoned(effect);
         } else if (context.outbox().find(number) instanceof OutboxEffect.UpdateGroup effect) {
             Group group = groups.homes.get(effect.update().part().name());
             if (group != null) {
@@ -195,6 +202,14 @@ public final class GroupQueueCommands {
         }
     }
 
+    private void continueAbandoned(OutboxEffect.StoreDeadLetter finished) {
+        GroupQueue queue = groups.queue(finished.from());
+        if (queue != null && queue.abandoned != null) {
+            queue.touch();
+        }
+    }
+
+    /** Returns {@link Result.Fenced} if the update must be repeated, because the part of an earlier group has messages. */
     public Result update(GroupCommand.Update command, long nowMillis) {
         GroupUpdate update = command.update();
         QueueName name = update.part();
@@ -204,6 +219,10 @@ public final class GroupQueueCommands {
         DeduplicationId origin = new DeduplicationId(source, 0, command.number(), command.number() + 1);
         if (origins.isDuplicate(origin)) {
             return EmptyResults.DONE;
+        }
+        GroupPart present = groups.parts.get(name);
+        if (update instanceof GroupUpdate.Configure && present != null && present.queue.abandoned != null) {
+            return EmptyResults.FENCED;
         }
         origins.record(origin, nowMillis);
         if (update instanceof GroupUpdate.Configure configure) {
@@ -220,11 +239,11 @@ public final class GroupQueueCommands {
             if (part != null) {
                 unlock.sessions().forEach(ended -> part.queue.loans.sessionLeft(ended.clientId(), ended.incarnation()));
             }
-        } else {
-            GroupPart part = groups.parts.remove(name);
-            if (part != null) {
-                part.delete();
-            }
+        } else if (present != null && ((GroupUpdate.Delete) update).keepsMessages() && present.queue.hasMessages()) {
+            present.queue.abandon();
+        } else if (present != null) {
+            groups.parts.remove(name);
+            present.delete();
         }
         return EmptyResults.DONE;
     }

@@ -214,9 +214,9 @@ final class GroupSpread {
     }
 
     /** Deletes the parts. */
-    void delete() {
+    void delete(boolean keepsMessages) {
         for (int i = 0; i < parts.size(); i++) {
-            context.send(new GroupUpdate.Delete(nameOf(i)));
+            context.send(new GroupUpdate.Delete(nameOf(i), keepsMessages));
         }
         if (sealedOrigins != null) {
             sealedOrigins.clear();

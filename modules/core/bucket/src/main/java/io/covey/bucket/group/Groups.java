@@ -11,6 +11,7 @@ import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.deduplication.DeduplicationTable;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupClaim;
 import io.covey.bucket.model.GroupLayout;
 import io.covey.bucket.model.MemoryShare;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The groups whose home is this bucket, and the parts that it has of any group. A group is created when its first member
- * joins and deleted when its last member leaves, unless it is declared.
+ * joins and deleted when its last member leaves, unless it is declared. It stays until its backlog has become dead letters.
  */
 public final class Groups {
     /** The size of a group with one member and a short filter. */
@@ -77,7 +78,9 @@ public final class Groups {
 
     boolean isIdle() {
         return parts.isEmpty()
-                && homes.values().stream().allMatch(group -> group.spread == null && group.queue.loans.count() == 0)
+                && homes.values().stream()
+                        .allMatch(group ->
+                                group.spread == null && group.queue.loans.count() == 0 && group.queue.abandoned == null)
                 && backlogs().allMatch(each -> each.backlog().isEmpty());
     }
 
@@ -172,8 +175,9 @@ public final class Groups {
         if (present == null || present.epoch() <= join.epoch()) {
             if (present != null && present.incarnation() != join.incarnation()) {
                 group.remove(present); // its session has ended [MQTT-3.1.2-4]
-                clearIfAbandoned(group);
+                clearIfAbandoned(group, context.keepsBacklogs());
             }
+            resume(group);
             if (!group.isDeclared()) {
                 group.queue.setPolicy(join.policy());
             }
@@ -183,8 +187,34 @@ public final class Groups {
             group.put(new Membership(
                     join.clientId(), join.incarnation(), join.epoch(), join.shard(), join.durable(), join.qos()));
             updateRoute(group);
+        } else if (present.incarnation() != join.incarnation()
+                && context.memory().hasFormat(FormatVersion.LOST_MEMBERS)) {
+            return new Result.Superseded(present.epoch());
         }
         return isDeletingParts(group) ? EmptyResults.FENCED : EmptyResults.DONE;
+    }
+
+    /**
+     * Prepares an abandoned group for a new member or a declaration. It starts empty [MQTT 5.0, 4.8.2], unless its backlog
+     * is too large for one step. The rest then stays, because a delayed SUBACK would lose newer messages.
+     */
+    void resume(Group group) {
+        if (group.queue.abandoned != null) {
+            group.queue.abandoned.endLoans();
+            group.queue.abandoned.step(context.memory().delivery().nowMillis());
+            group.queue.abandoned = null;
+            group.queue.touch();
+        }
+    }
+
+    /** Lets any session of the client replace a member whose session was lost with its partition. */
+    public Result forgetEpoch(GroupCommand.ForgetEpoch forget) {
+        Group group = homes.get(forget.filter());
+        Membership lost = group == null ? null : group.member(forget.clientId());
+        if (group != null && lost != null && lost.epoch() == forget.epoch()) {
+            group.put(new Membership(lost.clientId(), lost.incarnation(), 0, lost.shard(), lost.durable(), lost.qos()));
+        }
+        return EmptyResults.DONE;
     }
 
     /** Returns {@link Result.Fenced} if the group may be about to get an owner. */
@@ -252,8 +282,13 @@ public final class Groups {
     /** Puts messages that have no loan at the front of their group's home queue. */
     void requeue(String filter, List<Message> messages) {
         Group group = homes.get(filter);
-        if (group == null || !group.hasReceiver()) {
-            reportEnded(filter, messages);
+        if (group == null || (!group.hasReceiver() && group.queue.abandoned == null)) {
+            if (context.keepsBacklogs()) {
+                messages.forEach(
+                        message -> context.abandon(QueueName.ofGroup(filter, QueueName.HOME), Loan.ANY_KEY, message));
+            } else {
+                reportEnded(filter, messages);
+            }
             return;
         }
         for (int i = messages.size() - 1; i >= 0; i--) {
@@ -289,22 +324,31 @@ public final class Groups {
     }
 
     void receiversChanged(Group group) {
+        receiversChanged(group, context.keepsBacklogs());
+    }
+
+    /** @param keepsMessages whether a group without receivers turns its messages into dead letters, or drops them */
+    void receiversChanged(Group group, boolean keepsMessages) {
         updateRoute(group);
-        clearIfAbandoned(group);
-        if (group.isEmpty()) {
+        clearIfAbandoned(group, keepsMessages);
+        if (group.isEmpty() && group.queue.abandoned == null) {
             group.queue.delete();
             group.setOwners(List.of());
             homes.remove(group.filter());
         }
     }
 
-    private void clearIfAbandoned(Group group) {
+    private void clearIfAbandoned(Group group, boolean keepsMessages) {
         if (group.hasReceiver()) {
             return;
         }
-        group.queue.clear();
+        if (keepsMessages && group.queue.hasMessages()) {
+            group.queue.abandon();
+        } else {
+            group.queue.clear();
+        }
         if (group.spread != null) {
-            group.spread.delete();
+            group.spread.delete(keepsMessages);
             group.spread = null;
             spread.remove(group);
         }
@@ -350,7 +394,13 @@ public final class Groups {
             Group group = queue.isHome() ? homes.get(queue.name().name()) : null;
             queue.finishBatch(
                     group != null && group.isSealed() ? GroupSpread.SEALED_LOOKAHEAD : GroupQueue.LOOKAHEAD, nowMillis);
-            if (group != null) {
+            if (queue.abandoned != null && !queue.hasMessages()) {
+                if (group != null) {
+                    receiversChanged(group);
+                } else {
+                    Objects.requireNonNull(parts.remove(queue.name())).delete();
+                }
+            } else if (group != null) {
                 advanceSpread(group, nowMillis);
             }
         }

@@ -29,6 +29,9 @@ final class LoanHolder {
     /** Stores {@link #expectsNoReturn} above the flags of a {@link LoanReport}. */
     private static final int NO_RETURN = 1 << 13;
 
+    /** Stores {@link #withheld}. */
+    private static final int WITHHELD = 1 << 14;
+
     final GroupCommand.Attachment connection;
 
     /** Ascending by sequence. */
@@ -52,7 +55,11 @@ final class LoanHolder {
     /** How many messages the connection has completed, for operators. */
     long completed;
 
+    /** When the connection closed or, while it is {@link #withheld}, attached. */
     long closedAtMillis;
+
+    /** Whether this QoS 0 member waits until the others have taken the backlog that it has found. */
+    boolean withheld;
 
     /** Whether the session has already returned its messages, or has got another incarnation in a restore. */
     boolean expectsNoReturn;
@@ -98,9 +105,9 @@ final class LoanHolder {
         return (flags & flag) != 0;
     }
 
-    /** Returns whether the connection is open and subscribed. */
+    /** Returns whether the connection is open, subscribed and not {@link #withheld}. */
     boolean isActive() {
-        return !has(LoanReport.LEAVING | LoanReport.CLOSED);
+        return !withheld && !has(LoanReport.LEAVING | LoanReport.CLOSED);
     }
 
     /** Returns whether later messages with the key of this loan must wait for it. */
@@ -200,7 +207,7 @@ final class LoanHolder {
         ByteWriter out = snapshot.out();
         connection.write(out);
         out.varInt(window)
-                .varInt(expectsNoReturn ? flags | NO_RETURN : flags)
+                .varInt(flags | (expectsNoReturn ? NO_RETURN : 0) | (withheld ? WITHHELD : 0))
                 .varLong(nextSequence)
                 .varLong(received);
         out.varLong(completed).varLong(closedAtMillis).varLong(packetBytesMax).varLong(rejectedBelow);
@@ -214,7 +221,8 @@ final class LoanHolder {
         ByteReader in = snapshot.in();
         LoanHolder holder = new LoanHolder(GroupCommand.Attachment.read(in), in.varInt());
         int flags = in.varInt();
-        holder.flags = flags & ~NO_RETURN;
+        holder.flags = flags & ~(NO_RETURN | WITHHELD);
+        holder.withheld = (flags & WITHHELD) != 0;
         holder.expectsNoReturn = (flags & NO_RETURN) != 0;
         holder.nextSequence = in.varLong();
         holder.received = in.varLong();

@@ -24,7 +24,8 @@ public record DeliveryWait(Cause cause, String holder) {
         ISOLATION("its own acknowledgements, because a group isolates a message that may have made a member fail"),
         RETRY_DELAY("the retry-delay of a message whose delivery has failed"),
         RECEIPTS("earlier delivery receipts to be accepted by their sinks and subscribers"),
-        MOVE("a move of its queued messages to another session");
+        MOVE("a move of its queued messages to another session"),
+        BACKLOG_WITHHELD("the other members to take the group's backlog, because it has subscribed at QoS 0");
 
         private final String description;
 

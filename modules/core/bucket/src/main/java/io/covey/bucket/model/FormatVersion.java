@@ -39,8 +39,14 @@ public final class FormatVersion {
     /** A retained message stays tracked in its store, and a receipt can have the reason {@code retained}. */
     public static final int RETAINED_RECEIPTS = 15;
 
-    /** A dead letter can hold any MQTT message with its reason, and has a deduplication id. */
+    /** A dead letter can hold any MQTT message with its reason, and has a deduplication id. Groups keep their backlogs as such. */
     public static final int DEAD_LETTERS = 15;
+
+    /** A member that subscribes at QoS 0 leaves the backlog of its group to the others. */
+    public static final int WITHHELD_BACKLOGS = 15;
+
+    /** A group reports that it has a later session of a joining client, and can forget that session's epoch. */
+    public static final int LOST_MEMBERS = 15;
 
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 15;

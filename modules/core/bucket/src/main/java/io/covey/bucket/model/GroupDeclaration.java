@@ -22,6 +22,7 @@ public record GroupDeclaration(
         @Nullable Retries retries) {
 
     private static final String DEAD_LETTERS_PREFIX = SessionKind.SINK_QUEUE.clientId("$group:");
+    private static final String BACKLOG_PREFIX = SessionKind.SINK_QUEUE.clientId("$backlog:");
     private static final String DEAD_LETTERS_SUFFIX = "/dead-letters";
 
     /**
@@ -88,10 +89,20 @@ public record GroupDeclaration(
         return DEAD_LETTERS_PREFIX + filter + DEAD_LETTERS_SUFFIX;
     }
 
-    /** Returns the group whose dead letters have this client id, or null if it is another queue. */
+    /** Returns the client id of the dead-letter queue with the abandoned backlogs of a group. */
+    public static String backlogQueue(String filter) {
+        return BACKLOG_PREFIX + filter + DEAD_LETTERS_SUFFIX;
+    }
+
+    public static boolean isBacklogQueue(String clientId) {
+        return clientId.startsWith(BACKLOG_PREFIX);
+    }
+
+    /** Returns the group whose dead letters or abandoned backlogs have this client id, or null if it is another queue. */
     public static @Nullable String groupOfDeadLetters(String clientId) {
-        return clientId.startsWith(DEAD_LETTERS_PREFIX) && clientId.endsWith(DEAD_LETTERS_SUFFIX)
-                ? clientId.substring(DEAD_LETTERS_PREFIX.length(), clientId.length() - DEAD_LETTERS_SUFFIX.length())
+        String prefix = isBacklogQueue(clientId) ? BACKLOG_PREFIX : DEAD_LETTERS_PREFIX;
+        return clientId.startsWith(prefix) && clientId.endsWith(DEAD_LETTERS_SUFFIX)
+                ? clientId.substring(prefix.length(), clientId.length() - DEAD_LETTERS_SUFFIX.length())
                 : null;
     }
 

@@ -5,10 +5,12 @@ import io.covey.bucket.command.DeclarationCommand;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.GroupDeadLetter;
+import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.deduplication.DeduplicationTable;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.RefCountedMessage;
+import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.model.event.DeliveryOutcome;
@@ -37,6 +39,7 @@ public final class SinkQueues {
     /** The Session Expiry Interval with which a worker opens a queue. */
     public static final long EXPIRY_SECONDS = SessionState.EXPIRY_NEVER_SECONDS;
 
+    private static final int BACKLOG_QUEUES_MAX = 256;
     private static final int[] NO_IDS = {};
 
     private final MemoryAccount memoryAccount;
@@ -140,11 +143,15 @@ public final class SinkQueues {
         return proposed;
     }
 
-    /** Stores a dead letter of a declared group. The memory quota does not apply, because the message only moves. */
+    /** Stores a dead letter of a group. The memory quota does not apply, because the message only moves. */
     public Result storeDeadLetter(DeclarationCommand.StoreDeadLetter store, long owner, long nowMillis) {
         DeduplicationId origin = store.origin();
         if (origins.isDuplicate(origin)) { // [exactly once]
             return EmptyResults.DONE;
+        }
+        if (store.effect().isAbandoned() && !admitsBacklog(store.effect(), nowMillis)) {
+            origins.record(origin.rejection(), nowMillis);
+            return new Result.QuotaExceeded(QuotaReason.QUEUE);
         }
         SessionState session = sessions.sinkQueue(store.effect().queue(), owner, nowMillis);
         DeliveryQueue queue = Objects.requireNonNull(session.durable()).queue();
@@ -170,6 +177,22 @@ public final class SinkQueues {
         RefCountedMessage held = new RefCountedMessage(store.effect().letter().toStored(nowMillis));
         queue.add(new QueuedMessage(held, QoS.AT_LEAST_ONCE, false, NO_IDS), session.window());
         return EmptyResults.DONE;
+    }
+
+    /** Bounds the number of queues, because clients choose the names of groups. Deletes those that a replay has emptied. */
+    private boolean admitsBacklog(OutboxEffect.StoreDeadLetter effect, long nowMillis) {
+        if (effect.bytesMax() == 0 || sessions.find(effect.queue()) != null) {
+            return effect.bytesMax() > 0;
+        }
+        int queues = 0;
+        for (SessionState session : List.copyOf(sessions.reserved())) {
+            if (GroupDeclaration.isBacklogQueue(session.clientId()) && isInUse(session.clientId())) {
+                queues++;
+            } else if (GroupDeclaration.isBacklogQueue(session.clientId())) {
+                sessions.deleteOffline(session, nowMillis);
+            }
+        }
+        return queues < BACKLOG_QUEUES_MAX;
     }
 
     /** Stores a letter of a bridge or a validation, with the current time. */

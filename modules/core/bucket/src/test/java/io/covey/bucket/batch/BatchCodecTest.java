@@ -208,6 +208,7 @@ class BatchCodecTest {
         results.add(Result.QuotaExceeded.class); // needs a full bucket; written below
         results.add(Result.QueueOnDisk.class); // needs a spilled queue; written below
         results.add(Result.MessageIdClaimed.class); // the result of an event command; written below
+        results.add(Result.Superseded.class); // needs format 15
         results.add(Result.DelayedCancelled.class); // DelayedStoreTest reads it from snapshots
         results.addAll(List.of(Result.Redirected.class, Result.Settled.class)); // results of group commands; see above
         Set<Class<?>> answers = new HashSet<>(List.of(Result.class.getPermittedSubclasses()));

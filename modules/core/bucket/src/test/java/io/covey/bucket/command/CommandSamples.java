@@ -161,6 +161,7 @@ final class CommandSamples extends Samples<Command> {
                 new GroupCommand.Update(
                         new GroupUpdate.Configure(QUEUE, LAYOUT, POLICY, false, SIZE, DECLARATION), 301));
         add("delete", new GroupCommand.Update(new GroupUpdate.Delete(QUEUE), 301));
+        add(new GroupCommand.ForgetEpoch("f", "c", 301));
         add("size", new GroupCommand.Update(new GroupUpdate.Size(QUEUE, LAYOUT, SIZE), 301));
         add(
                 "unlock",

@@ -99,6 +99,7 @@ final class ResultSamples extends Samples<Result> {
         add("duplicate", Result.Appended.TRACKED_DUPLICATE.withReceiptLag(304));
         add(new Result.Dispatched(entries, 301, 302, SHARES));
         add(new Result.Qos2Received(301, 302, true));
+        add(new Result.Superseded(301));
         add(new Result.MessageIdClaimed(301, 302, true, "c"));
         add(new Result.Qos2Released(true, 301, 302));
         add(new Result.RetainedStored(301, QuotaReason.RETAINED_BYTES));

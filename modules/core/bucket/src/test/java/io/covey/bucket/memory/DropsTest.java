@@ -212,7 +212,8 @@ class DropsTest {
     }
 
     @Test
-    void aGroupThatEndsReportsItsQueueAndWhatReturnsLater() {
+    void atFormat14AGroupThatEndsReportsItsQueueAndWhatReturnsLater() {
+        bucket.format = 14;
         offlineMember();
         publish(2);
 
@@ -222,6 +223,17 @@ class DropsTest {
                 new SharedCommand.ReturnToGroup(GROUP, "m", 1, List.of(sized(1)), true, null),
                 new SharedCommand.SettleOffers(GROUP, "m", 1, new long[] {1}, new long[] {2, 3}));
         assertDrops(new DropReport(GROUP, Cause.GROUP_ENDED, 0, "", 3));
+    }
+
+    @Test
+    void aBacklogWhoseDeadLettersAreRejectedIsReported() {
+        offlineMember();
+        publish(1);
+
+        bucket.run(new SharedCommand.Leave(GROUP, "m", 1, 1));
+        assertDrops();
+        bucket.run(new SharedCommand.DeclineTransfer(bucket.tick().get(0).number(), false, -1));
+        assertDrops(new DropReport(GROUP, Cause.GROUP_ENDED, 0, "", 1));
     }
 
     @Test

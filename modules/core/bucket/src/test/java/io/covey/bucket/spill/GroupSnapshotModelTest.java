@@ -61,9 +61,12 @@ class GroupSnapshotModelTest {
             apply(i % 100 == 0 ? List.of(commands.nodeGone()) : groups.next(bucket.nowMillis), groups, bucket);
         }
 
+        bucket.spill = null;
         apply(groups.leaveAll(), groups, bucket);
-        for (int i = 0; i < 5; i++) {
+
+        for (int i = 0; i < 10; i++) {
             bucket.advanceSeconds(86_400);
+            bucket.loadAll();
             apply(groups.executeOutbox(), groups, bucket);
         }
 

@@ -250,7 +250,7 @@ public final class GroupsCommand extends AdminCommand {
                 "deleted " + name + " with " + deleted.deadLetters() + " dead letters"
                         + (deleted.members() == 0
                                 ? " and " + deleted.messages() + " messages"
-                                : "; its " + deleted.messages() + " messages stay until its last member leaves"));
+                                : "; its " + deleted.messages() + " messages stay with its members"));
         return reportMissing(deleted.missing());
     }
 }

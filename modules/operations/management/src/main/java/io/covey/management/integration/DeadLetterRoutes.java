@@ -109,7 +109,7 @@ public final class DeadLetterRoutes implements Routes {
                     case SINKS -> sinks.apply(id.name());
                     case SOURCES -> sources.apply(id.name());
                     case GROUPS -> groups.deadLetters(id.name());
-                    case INVALID -> groups.deadLetters.of(id);
+                    case INVALID, BACKLOGS -> groups.deadLetters.of(id);
                     case BRIDGES -> bridges.get().contains(id.name()) ? groups.deadLetters.of(id) : null;
                 };
         if (queue == null) {

@@ -2,6 +2,7 @@ package io.covey.server.integration;
 
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.config.SharedSubscriptionKeys;
 import io.covey.deadletter.ClientDeadLetters;
 import io.covey.deadletter.DeadLetterMonitor;
 import io.covey.local.QueueSpill;
@@ -34,7 +35,7 @@ public final class NodeSinks {
     private final ServerSettings settings;
     private final Backend backend;
     private final DeadLetterMonitor deadLetters = new DeadLetterMonitor(this::queueBytesMax);
-    private final ClientDeadLetters ofClients = new ClientDeadLetters(deadLetters);
+    private final ClientDeadLetters ofClients;
     private final Sinks sinks;
     private final boolean spills;
     private volatile String dataId = "";
@@ -44,6 +45,11 @@ public final class NodeSinks {
     public NodeSinks(ServerSettings settings, Backend backend) {
         this.settings = settings;
         this.backend = backend;
+        this.ofClients = new ClientDeadLetters(
+                deadLetters,
+                settings.configuration()
+                        .get(SharedSubscriptionKeys.ABANDONED_BACKLOG)
+                        .equals("dead-letter"));
         this.spills = LimitReader.spills(settings.configuration());
         this.configured = !settings.sinks().isEmpty();
         this.sinks = new Sinks(

@@ -2,6 +2,7 @@ package io.covey.testkit.client;
 
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
+import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.ControlPacket;
 import io.covey.protocol.packet.PubAck;
 import io.covey.protocol.packet.Publish;
@@ -20,6 +21,9 @@ final class JobPublisher extends SimulatedClient {
 
     /** The payloads that the cluster has acknowledged. */
     final List<String> acknowledged = new ArrayList<>();
+
+    /** Those of them that had a subscriber. */
+    final List<String> routed = new ArrayList<>();
 
     /** How often each payload was sent. The group may have one message for each transmission. */
     final Map<String, Integer> transmissions = new HashMap<>();
@@ -65,6 +69,9 @@ final class JobPublisher extends SimulatedClient {
         Publish job = packet instanceof PubAck ack ? inFlight.remove(ack.packetId()) : null;
         if (job != null && !((PubAck) packet).reason().isError()) {
             acknowledged.add(new String(job.payload(), StandardCharsets.UTF_8));
+        }
+        if (job != null && ((PubAck) packet).reason() == ReasonCode.SUCCESS && version.isV5()) {
+            routed.add(new String(job.payload(), StandardCharsets.UTF_8));
         }
     }
 

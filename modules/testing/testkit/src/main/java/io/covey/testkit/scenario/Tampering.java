@@ -97,6 +97,8 @@ public enum Tampering {
     TENANT_LEAK,
     /** A dead letter of a declared group is confirmed without being stored. */
     DEAD_LETTER_LOST,
+    /** The backlog of a group without members is confirmed as dead letters without being stored. */
+    BACKLOG_LOST,
     /** A group counts every interrupted delivery as a failure of its message. */
     NEIGHBOURS_BLAMED,
     /** A session that is created in advance lacks its subscriptions. */

@@ -1,0 +1,174 @@
+package io.covey.testkit.client;
+
+import io.covey.broker.Node;
+import io.covey.bucket.command.Command;
+import io.covey.bucket.command.DeclarationCommand;
+import io.covey.bucket.command.GroupDeadLetter;
+import io.covey.bucket.command.MaintenanceCommand;
+import io.covey.bucket.command.Result;
+import io.covey.bucket.command.SessionSelection;
+import io.covey.bucket.deadletter.DeadLetterBudget;
+import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.GroupDeclaration;
+import io.covey.protocol.packet.Publish;
+import io.covey.testkit.check.History.InvariantViolated;
+import io.covey.testkit.client.JobWorker.Outcome;
+import io.covey.testkit.scenario.Tampering;
+import io.covey.testkit.time.EventQueue;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An undeclared group whose workers leave jobs unacknowledged, and are redeployed together. Each job that the group has
+ * taken must be done or a dead letter, and none may be a dead letter more often than it was published.
+ */
+public final class SimulatedBacklog implements SimulatedFeature, DeadLetterBudget {
+    private static final String FILTER = "$share/ad-hoc/$jobs/#";
+    private static final String DEAD_LETTERS = GroupDeclaration.backlogQueue(FILTER);
+    private static final int JOBS_MAX = 900;
+    private static final long POLL_MICROS = 1_000_000;
+
+    private final EventQueue events;
+    private final Tampering tampering;
+    private final JobPublisher publisher;
+    private final List<JobWorker> workers = new ArrayList<>();
+    private final Set<String> doneOrKept = new HashSet<>();
+    private @Nullable Node serving;
+    private boolean calm;
+    private boolean empty;
+
+    public SimulatedBacklog(SimulatedClient.Environment world, Tampering tampering) {
+        this.events = world.events();
+        this.tampering = tampering;
+        this.publisher = new JobPublisher(world);
+        for (int i = 0; i < 2; i++) {
+            workers.add(new JobWorker(world, "job-worker" + i, FILTER, this::handle));
+        }
+    }
+
+    /** Returns whether a run has such a group. */
+    public static boolean isPartOf(long seed, Tampering tampering) {
+        return tampering == Tampering.NONE ? Math.floorMod(seed, 20) == 11 : tampering == Tampering.BACKLOG_LOST;
+    }
+
+    @Override
+    public long limitForBacklog(String filter) {
+        return filter.equals(FILTER) ? Long.MAX_VALUE : 0;
+    }
+
+    @Override
+    public void start() {
+        publisher.connect();
+        workers.forEach(JobWorker::connect);
+        publish();
+        redeploy();
+    }
+
+    private void publish() {
+        Node node = serving;
+        boolean keepsBacklogs = node != null && node.state().members().formatVersion() >= FormatVersion.DEAD_LETTERS;
+        for (long i = events.between(1, 8); i > 0 && keepsBacklogs && publisher.transmissions.size() < JOBS_MAX; i--) {
+            publisher.publish(Outcome.DONE);
+        }
+        events.after(events.between(0, 600_000), calm ? this::poll : this::publish);
+    }
+
+    /** The last redeployment follows the faults, and releases the jobs that were skipped. */
+    private void redeploy() {
+        events.after(events.between(2_000_000, 6_000_000), () -> {
+            long micros = events.between(0, 2_000_000);
+            workers.forEach(events.chance(0.5) ? JobWorker::stopCleanly : worker -> worker.disconnectFor(micros));
+            if (!calm) {
+                redeploy();
+            }
+        });
+    }
+
+    private Outcome handle(Publish job) {
+        if (!calm && events.chance(0.2)) {
+            return Outcome.SKIP;
+        }
+        doneOrKept.add(new String(job.payload(), StandardCharsets.UTF_8));
+        return Outcome.DONE;
+    }
+
+    @Override
+    public void stopActivity() {
+        calm = true;
+    }
+
+    @Override
+    public Incarnation attach(Node node) {
+        node.state().setDeadLetterBudget(this);
+        return new Incarnation() {
+            @Override
+            public void serving() {
+                serving = node;
+            }
+        };
+    }
+
+    @Override
+    public Command tamper(Command command) {
+        return tampering == Tampering.BACKLOG_LOST && command instanceof DeclarationCommand.StoreDeadLetter
+                ? new Command.FinishOutbox(new long[0])
+                : command;
+    }
+
+    private void poll() {
+        Node node = serving;
+        events.after(POLL_MICROS, this::poll);
+        if (node != null && publisher.isIdle()) {
+            node.command(DEAD_LETTERS, new MaintenanceCommand.ReadQueue(DEAD_LETTERS, false, 1_000), result -> {
+                if (result instanceof Result.QueueContents contents) {
+                    check(contents, node);
+                }
+            });
+        }
+    }
+
+    /** Deletes the dead letters once all jobs are accounted for, because other checks expect empty queues. */
+    private void check(Result.QueueContents contents, Node node) {
+        List<String> letters = contents.first().stream()
+                .map(entry ->
+                        GroupDeadLetter.ofStored(entry.message()).message().payload())
+                .map(payload -> new String(payload, StandardCharsets.UTF_8))
+                .toList();
+        for (String job : letters) {
+            if (Collections.frequency(letters, job) > publisher.transmissions.getOrDefault(job, 0)) {
+                throw new InvariantViolated("[abandoned backlog] " + job + " is a dead letter too often");
+            }
+        }
+        doneOrKept.addAll(letters);
+        empty = letters.isEmpty();
+        if (!empty && unaccounted().isEmpty()) {
+            node.command(
+                    DEAD_LETTERS,
+                    new MaintenanceCommand.DeleteSessions(new SessionSelection(DEAD_LETTERS, false, 0)),
+                    result -> {});
+        }
+    }
+
+    private List<String> unaccounted() {
+        return publisher.routed.stream()
+                .filter(job -> !doneOrKept.contains(job))
+                .limit(5)
+                .toList();
+    }
+
+    @Override
+    public String unsettled() {
+        if (!publisher.isIdle() || !workers.stream().allMatch(JobWorker::isIdle)) {
+            return "the clients of the undeclared group are busy";
+        }
+        return empty && unaccounted().isEmpty()
+                ? ""
+                : "[abandoned backlog] dead letters remain, or jobs are neither done nor dead letters: "
+                        + unaccounted();
+    }
+}
