@@ -33,6 +33,12 @@ class TenantLettersTest {
     private TestBucket bucket = new TestBucket();
     private final List<String> model = new ArrayList<>();
 
+    private static TestBucket atFormat(int format) {
+        TestBucket bucket = new TestBucket();
+        bucket.format = format;
+        return bucket;
+    }
+
     private static String describe(Message letter) {
         return letter.topic() + " " + TestBucket.text(letter) + " " + letter.publishedAtMillis();
     }
@@ -127,7 +133,7 @@ class TenantLettersTest {
         String queue = ofSink ? OF_SINK : SessionKind.BRIDGE_DEAD_LETTERS.clientId("hub");
         for (int seed = 0; seed < 10; seed++) {
             Random random = new Random(seed);
-            bucket = new TestBucket();
+            bucket = atFormat(14);
             model.clear();
             if (!ofSink) {
                 bucket.closeQuietly(
@@ -152,6 +158,43 @@ class TenantLettersTest {
         }
     }
 
+    @Test
+    void fromFormat15TheOthersKeepTheirOrderWhenPurgesAreInterruptedAndLettersArrive() {
+        for (int seed = 0; seed < 10; seed++) {
+            Random random = new Random(seed);
+            bucket = atFormat(15);
+            model.clear();
+            Command purge = new MaintenanceCommand.PurgeTenantLetters(OF_SINK, "acme", 1, true);
+            for (int round = 0; round < 10; round++) {
+                for (int i = random.nextInt(20); i >= 0; i--) {
+                    bucket.advanceSeconds(10); // a pin and a purge end
+                    append(OF_SINK, TENANTS.get(random.nextInt(TENANTS.size())), round + "-" + i);
+                }
+                if (random.nextBoolean()) {
+                    bucket.spillAll(512);
+                }
+                if (random.nextInt(3) == 0) {
+                    bucket.closeQuietly(OF_SINK, openForReplay(8).epoch());
+                }
+                bucket.run(purge);
+                if (random.nextBoolean()) {
+                    bucket.loadAll();
+                }
+                bucket.restart();
+            }
+            bucket.run(purge);
+            bucket.loadAll();
+
+            assertThat(bucket.<Result.TenantLettersPurged>run(purge).left()).isZero();
+            model.removeIf(letter -> Namespace.tenantOf(letter).equals("acme"));
+            replaySome(random);
+            assertThat(read(OF_SINK))
+                    .as("seed %d", seed)
+                    .map(TenantLettersTest::describe)
+                    .isEqualTo(model);
+        }
+    }
+
     /** Runs one step of a purge that restamps, and applies it to the model. */
     private void purgePartly(String tenant, int max) {
         load(OF_SINK);
@@ -169,7 +212,7 @@ class TenantLettersTest {
     void interruptedPurgesKeepThePublishTimesAscendingAndTheFailureTimesUnchanged() {
         for (int seed = 0; seed < 10; seed++) {
             Random random = new Random(seed);
-            bucket = new TestBucket();
+            bucket = atFormat(14);
             model.clear();
             for (int round = 0; round < 10; round++) {
                 for (int i = random.nextInt(10); i >= 0; i--) {
@@ -198,6 +241,7 @@ class TenantLettersTest {
 
     @Test
     void aPurgeReportsWhatIsLeftAndWaitsForAReplay() {
+        bucket = atFormat(14);
         append(OF_SINK, "acme", "1");
         append(OF_SINK, "acme", "2");
         Command purge = new MaintenanceCommand.PurgeTenantLetters(OF_SINK, "acme", 1, false);
@@ -219,6 +263,6 @@ class TenantLettersTest {
         bucket.run(new MaintenanceCommand.FinishMove(
                 Objects.requireNonNull(step.entry()).number(), false));
 
-        assertThat(bucket.<Result>run(purge)).isEqualTo(new Result.TenantLettersPurged(2, 1, 0));
+        assertThat(bucket.<Result>run(purge)).isEqualTo(new Result.TenantLettersPurged(1, 1, 0));
     }
 }

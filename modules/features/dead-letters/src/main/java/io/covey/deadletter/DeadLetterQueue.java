@@ -7,6 +7,7 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionSelection;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
+import io.covey.control.EventLoop;
 import io.covey.deadletter.DeadLetterQueueId.Owner;
 import io.covey.protocol.Message;
 import java.time.Duration;
@@ -30,6 +31,8 @@ public final class DeadLetterQueue {
     /** A purge starts no step after this time, so that its response precedes the timeouts of clients and proxies. */
     private static final Duration PURGE_SLICE = Duration.ofSeconds(8);
 
+    private static final int PURGE_POLL_MICROS = 50_000;
+
     private static final String NOT_SERVING = "this node is not serving";
     private static final String REPLAY_RUNNING = "a replay is running; retry when it has finished";
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.sink.DeadLetterQueue"); // a released name
@@ -46,7 +49,7 @@ public final class DeadLetterQueue {
     /**
      * The progress of {@link #purgeTenant}.
      *
-     * @param remaining the requested dead letters, of any tenant, that have not been examined
+     * @param remaining the dead letters that a further request must examine
      * @param left the tenant's dead letters that the queue still has
      */
     public record TenantPurge(long purged, long remaining, long left) {}
@@ -153,8 +156,8 @@ public final class DeadLetterQueue {
     }
 
     /**
-     * Deletes a tenant's dead letters among the oldest {@code max}, for at most a few seconds. The other examined ones
-     * move to the end of the queue, so a caller continues with the remaining number until they are in order again.
+     * Deletes a tenant's dead letters, for at most a few seconds. A caller continues with the remaining number. Before {@link
+     * FormatVersion#ORDERED_PURGES}, it examines only the oldest {@code max}, and moves the others among them to the end.
      */
     public CompletableFuture<TenantPurge> purgeTenant(String tenant, long max) {
         long deadlineNanos = System.nanoTime() + PURGE_SLICE.toNanos();
@@ -177,12 +180,29 @@ public final class DeadLetterQueue {
                                         ? REPLAY_RUNNING
                                         : "a failover has interrupted the purge; repeat it");
                     }
-                    long remaining = step.examined() == 0 ? 0 : before.remaining - step.examined();
-                    TenantPurge now = new TenantPurge(before.purged + step.purged(), remaining, step.left());
-                    return remaining == 0 || System.nanoTime() - deadlineNanos > 0
-                            ? CompletableFuture.completedFuture(now)
-                            : continuePurge(tenant, now, deadlineNanos);
+                    Node node = serving.get();
+                    boolean inPlace = node != null
+                            && before.remaining > 0
+                            && node.state().members().formatVersion() >= FormatVersion.ORDERED_PURGES;
+                    long unexamined = step.examined() == 0 ? 0 : before.remaining - step.examined();
+                    // Letters on disk disappear between the steps.
+                    long purged = inPlace ? Math.max(step.purged(), before.left - step.left()) : step.purged();
+                    TenantPurge now =
+                            new TenantPurge(before.purged + purged, inPlace ? step.left() : unexamined, step.left());
+                    if (now.remaining == 0 || node == null || System.nanoTime() - deadlineNanos > 0) {
+                        return CompletableFuture.completedFuture(now);
+                    }
+                    return delay(node.operatorLoop(), inPlace ? PURGE_POLL_MICROS : 1)
+                            .thenCompose(due -> continuePurge(tenant, now, deadlineNanos));
                 });
+    }
+
+    private static CompletableFuture<Boolean> delay(EventLoop loop, int micros) {
+        CompletableFuture<Boolean> due = new CompletableFuture<>();
+        loop.submit(() -> {
+            var unused = loop.schedule(micros, () -> due.complete(true));
+        });
+        return due;
     }
 
     /** Returns whether a replay numbers the letters by their times, as that of a sink does. */

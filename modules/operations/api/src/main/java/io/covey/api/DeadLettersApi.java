@@ -64,9 +64,8 @@ public final class DeadLettersApi {
                         .description(
                                 owner.equals("source")
                                         ? "They are Kafka records, which have no tenant."
-                                        : "With tenant, one request runs for about 8 seconds, and moves the other dead letters"
-                                                + " to the end. If remaining is above 0, repeat it with that number as limit,"
-                                                + " which restores their order.")
+                                        : "With tenant, one request runs for about 8 seconds. If remaining is above 0, repeat"
+                                                + " it with that number as limit.")
                         .error(404, notFound)
                         .error(412, Confirmation.OUTDATED)
                         .build(PurgeRequest.class, Purged.class),
@@ -138,7 +137,7 @@ public final class DeadLettersApi {
     public record PurgeRequest(
             String name,
             @Doc("delete only the dead letters on this tenant's topics") @Nullable String tenant,
-            @Doc("with tenant: examine only this many of the oldest dead letters")
+            @Doc("with tenant: the value of remaining in the previous response")
                     @OnlyWith(field = "tenant")
                     @Range(min = 1)
                     @Nullable
@@ -148,7 +147,7 @@ public final class DeadLettersApi {
     /** The response of {@link DeadLetterEndpoints#purge}. */
     public record Purged(
             long purged,
-            @Doc("with tenant: the requested dead letters that this request has not examined") @OmitIfNull @Nullable
+            @Doc("with tenant: the dead letters that a further request must examine") @OmitIfNull @Nullable
                     Long remaining,
             @Doc("with tenant: its dead letters that the queue still has, including new ones") @OmitIfNull @Nullable
                     Long left,

@@ -53,7 +53,9 @@ public record QueuePart(
         QUEUE_BYTES(DropReport.Cause.QUEUE_BYTES),
         EVICTED(DropReport.Cause.EVICTED_FOR_DISK),
         UNREADABLE(DropReport.Cause.UNREADABLE),
-        TENANT_QUOTA(DropReport.Cause.TENANT_QUOTA);
+        TENANT_QUOTA(DropReport.Cause.TENANT_QUOTA),
+        /** Requires {@code FormatVersion.ORDERED_PURGES}. */
+        DELETED(DropReport.Cause.DELETED);
 
         private final DropReport.Cause cause;
 

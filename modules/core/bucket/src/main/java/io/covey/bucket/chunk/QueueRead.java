@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param tenants the whole run by tenant, if it counts them
  * @param tracked whether the part must list the tracked messages that it drops
  * @param marksSent whether the format version lets that list say which messages were sent
+ * @param purgedTenant the tenant whose messages are dropped, or the empty string
  */
 public record QueueRead(
         QueueName queue,
@@ -33,7 +34,30 @@ public record QueueRead(
         long nowMillis,
         TenantSizes tenants,
         boolean tracked,
-        boolean marksSent) {
+        boolean marksSent,
+        String purgedTenant) {
+    /** Creates a read that purges no tenant. */
+    public QueueRead(
+            QueueName queue,
+            ChunkRange range,
+            RunSize size,
+            Excess excess,
+            long keepBytes,
+            boolean rewrite,
+            QueueLimits limits,
+            long nowMillis,
+            TenantSizes tenants,
+            boolean tracked,
+            boolean marksSent) {
+        this(queue, range, size, excess, keepBytes, rewrite, limits, nowMillis, tenants, tracked, marksSent, "");
+    }
+
+    /** Returns a copy that also drops the messages of a tenant. */
+    public QueueRead purging(String tenant) {
+        return new QueueRead(
+                queue, range, size, excess, keepBytes, rewrite, limits, nowMillis, tenants, tracked, marksSent, tenant);
+    }
+
     /** Creates a read of a run that needs neither counts by tenant nor outcomes. */
     public QueueRead(
             QueueName queue,

@@ -101,6 +101,9 @@ final class RunScan {
             }
         } else if (dropped < excess.messages() || size.queueBytes() < excess.bytes()) {
             drop(excess.reason(), excess.limit(), entry);
+        } else if (!read.purgedTenant().isEmpty()
+                && Namespace.tenantOf(message.topic()).equals(read.purgedTenant())) {
+            drop(QueuePart.Reason.DELETED, 0, entry);
         } else if (kept.isEmpty() ? read.keepBytes() > 0 : keptBytes + entry.queueBytes() <= read.keepBytes()) {
             kept.add(entry);
             keptBytes += entry.queueBytes();

@@ -13,8 +13,11 @@ import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.memory.TenantLedger;
 import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
+import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.SessionKind;
+import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.queue.QueueRotation;
 import io.covey.bucket.queue.SpillableQueue;
 import io.covey.bucket.queue.SpilledQueue;
@@ -28,6 +31,7 @@ import io.covey.bucket.tenant.FairShare;
 import io.covey.bucket.tenant.RequeuedLetter;
 import io.covey.bucket.tenant.SharedBacklog;
 import io.covey.bucket.tenant.TenantSizes;
+import io.covey.protocol.Message;
 import io.covey.protocol.topic.Namespace;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +40,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -213,6 +218,11 @@ public final class TenantMaintenance {
         if (session.owner() != null || session.isMoving()) {
             return EmptyResults.FENCED;
         }
+        if (memoryAccount.hasFormat(FormatVersion.ORDERED_PURGES)) {
+            int deleted = purge.max() == 0 ? 0 : purgeInPlace(durable.queue(), purge.tenant(), nowMillis);
+            sessions.reschedule(session);
+            return new Result.TenantLettersPurged(deleted, deleted, lettersLeft(purge));
+        }
         QueueRotation rotation = new QueueRotation(
                 durable.queue(),
                 letter -> Namespace.tenantOf(letter.topic()).equals(purge.tenant()),
@@ -224,9 +234,31 @@ public final class TenantMaintenance {
         if (rotation.examined() == 0 && purge.max() > 0 && durable.queue().messages() > 0) {
             return new Result.QueueOnDisk();
         }
-        long left =
-                ledger.shared().getOrDefault(purge.queue(), TenantSizes.NONE).messages(purge.tenant());
-        return new Result.TenantLettersPurged(rotation.examined(), rotation.deleted(), left);
+        return new Result.TenantLettersPurged(rotation.examined(), rotation.deleted(), lettersLeft(purge));
+    }
+
+    private long lettersLeft(MaintenanceCommand.PurgeTenantLetters purge) {
+        return ledger.shared().getOrDefault(purge.queue(), TenantSizes.NONE).messages(purge.tenant());
+    }
+
+    /** Deletes a tenant's letters from memory and returns their number. Those on disk follow when their runs are rewritten. */
+    private static int purgeInPlace(DeliveryQueue queue, String tenant, long nowMillis) {
+        Predicate<Message> unwanted =
+                letter -> Namespace.tenantOf(letter.topic()).equals(tenant);
+        List<QueueEntry> dispatched = new ArrayList<>(); // what a partial replay has left
+        queue.listDispatched(0, dispatched);
+        if (dispatched.stream().map(QueueEntry::message).anyMatch(unwanted)) { // a replay needs sequences without gaps
+            queue.returnToBacklog(dispatched);
+        }
+        int deleted = queue.removeWaiting(unwanted, DropReport.Cause.DELETED.reason());
+        if (deleted > 0) {
+            queue.drops().reportPurged(deleted);
+        }
+        SpilledQueue spilled = queue.backlog().spilled();
+        if (spilled != null) {
+            spilled.requestPurge(tenant, nowMillis);
+        }
+        return deleted;
     }
 
     private static boolean owns(Namespace tenant, SessionState session) {

@@ -48,6 +48,9 @@ public final class FormatVersion {
     /** A group reports that it has a later session of a joining client, and can forget that session's epoch. */
     public static final int LOST_MEMBERS = 15;
 
+    /** A purge of one tenant's dead letters leaves the others in place, instead of moving them to the end. */
+    public static final int ORDERED_PURGES = 15;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 15;
 

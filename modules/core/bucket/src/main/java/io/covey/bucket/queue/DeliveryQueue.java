@@ -16,6 +16,7 @@ import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.Namespace;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -369,6 +370,16 @@ public final class DeliveryQueue implements SpillableQueue {
                 outcomes().record(entry, reason, sequence < dispatched.dupBelow());
             }
             discard(entry);
+        }
+    }
+
+    /** Moves dispatched dead letters back to the front of the backlog, where they lose their sequences. */
+    public void returnToBacklog(List<QueueEntry> entries) {
+        for (int i = entries.size() - 1; i >= 0; i--) {
+            QueuedMessage entry =
+                    Objects.requireNonNull(dispatched.release(entries.get(i).sequence()));
+            waiting.addFirst(entry);
+            trackExpiry(entry);
         }
     }
 

@@ -40,6 +40,11 @@ public final class SpilledQueue extends UnorderedList.Element {
     @Nullable
     Eviction eviction;
 
+    /** The tenant of {@link #requestPurge}, which is not replicated either. */
+    private String purgedTenant = "";
+
+    private long purgedUntilMillis;
+
     record Eviction(QueueRead.Excess excess, long untilMillis) {}
 
     SpilledQueue(QueueName name, MemoryAccount memoryAccount, SpillIndex spillIndex) {
@@ -108,6 +113,18 @@ public final class SpilledQueue extends UnorderedList.Element {
     public void requestEviction(QueueRead.Excess excess, long nowMillis) {
         eviction = new Eviction(excess, nowMillis + EVICTION_MILLIS);
         spillIndex.urgent().add(this);
+    }
+
+    /** Has the runs rewritten without a tenant's messages. The request lapses soon, so the caller must repeat it. */
+    public void requestPurge(String tenant, long nowMillis) {
+        purgedTenant = tenant;
+        purgedUntilMillis = nowMillis + EVICTION_MILLIS;
+        spillIndex.expiring().add(this);
+    }
+
+    /** Returns the tenant of an active {@link #requestPurge}, or the empty string. */
+    public String purgedTenant(long nowMillis) {
+        return nowMillis < purgedUntilMillis ? purgedTenant : "";
     }
 
     /** Returns what is left of {@link #requestEviction}, and deducts the first run from it. */

@@ -447,9 +447,14 @@ public final class SpillPlanner {
     private @Nullable QueueRead expiryRead(SpilledQueue spilled, Budget budget) {
         long dueMillis = timeMillis.getAsLong() - budget.expiryDelayMillis;
         QueueLimits limits = queueOf(spilled).ownLimits();
+        String purged = spilled.purgedTenant(timeMillis.getAsLong());
         for (SpilledRun run : spilled.runs()) {
             if (awaitsReceipts(run)) {
                 return null;
+            }
+            if (run.tenants().messages(purged) > 0) {
+                return read(spilled, run, QueueRead.Excess.NONE, budget.bytesMax, true)
+                        .purging(purged);
             }
             if (run.unconfirmedAtMillis() <= dueMillis) {
                 return read(spilled, run, QueueRead.Excess.NONE, Math.min(budget.bytesMax, READ_BYTES_MIN), true);
