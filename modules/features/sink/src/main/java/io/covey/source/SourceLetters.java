@@ -2,6 +2,7 @@ package io.covey.source;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.covey.broker.tenant.Remainder;
 import io.covey.deadletter.DeadLetter;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -36,6 +37,10 @@ final class SourceLetters {
             writeBytes(header.name().getBytes(UTF_8), out);
             writeBytes(header.value(), out);
         }
+        Step.Receivers missing = step.missing();
+        if (missing != null) { // earlier releases ignore it
+            missing.queues().write(out.string(missing.topic()));
+        }
         return new Message(
                 record.topic(), out.toByteArray(), QoS.AT_LEAST_ONCE, false, Properties.EMPTY, 0, Message.NEVER);
     }
@@ -57,7 +62,13 @@ final class SourceLetters {
         int row = in.i32();
         SourceRecord record = new SourceRecord(
                 letter.topic(), in.i32(), in.i64(), in.i64(), readBytes(in), readBytes(in), readHeaders(in));
-        return new Step(0, record, row, null, reason);
+        return new Step(
+                0,
+                record,
+                row,
+                null,
+                reason,
+                in.remaining() == 0 ? null : new Step.Receivers(in.string(), Remainder.read(in)));
     }
 
     private static byte @Nullable [] readBytes(ByteReader in) {
@@ -85,6 +96,20 @@ final class SourceLetters {
                 letter.publishedAtMillis(),
                 "partition " + record.partition() + ", offset " + record.offset()
                         + (step.row() == Step.WHOLE_RECORD ? "" : ", row " + (step.row() + 1)) + ": " + step.failure(),
-                new DeadLetter.Content("", record.topic(), record.timestamp(), body, true));
+                new DeadLetter.Content("", record.topic(), record.timestamp(), body, true),
+                describe(step.missing()));
+    }
+
+    private static String describe(Step.@Nullable Receivers missing) {
+        if (missing == null) {
+            return "";
+        }
+        List<String> names = new ArrayList<>();
+        for (Remainder.InBucket bucket : missing.queues().buckets()) {
+            names.add("the subscribers in partition " + bucket.partition());
+            names.addAll(bucket.groups());
+        }
+        missing.queues().parts().forEach(part -> names.add(part.queue().name()));
+        return names.isEmpty() ? "none" : String.join(", ", names);
     }
 }

@@ -1,5 +1,6 @@
 package io.covey.source;
 
+import io.covey.broker.publish.SinkInput;
 import io.covey.broker.sink.SinkPort;
 import io.covey.deadletter.DeadLetterQueueId.Owner;
 import io.covey.deadletter.SinkQueueReplay;
@@ -55,6 +56,15 @@ final class SourceReplay extends SinkQueueReplay implements StepRunner.Listener 
             steps.removeIf(step -> step.input() != null && Math.max(0, step.row()) != stored.row());
             steps.replaceAll(
                     step -> new Step(step.number(), step.record(), stored.row(), step.input(), step.failure()));
+        }
+        Step.Receivers missing = stored.missing();
+        if (missing != null && steps.size() == 1) { // on another topic, the message is new to all receivers
+            SinkInput input = steps.get(0).input();
+            steps.set(
+                    0,
+                    steps.get(0)
+                            .onlyFor(
+                                    input == null || input.message().topic().equals(missing.topic()) ? missing : null));
         }
         expired += skipped == SkipReason.EXPIRED ? 1 : 0;
         filtered += steps.isEmpty() && skipped != SkipReason.EXPIRED ? 1 : 0;

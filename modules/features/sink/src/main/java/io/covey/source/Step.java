@@ -1,6 +1,7 @@
 package io.covey.source;
 
 import io.covey.broker.publish.SinkInput;
+import io.covey.broker.tenant.Remainder;
 import io.covey.source.log.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -11,15 +12,33 @@ import org.jspecify.annotations.Nullable;
  * @param row the index of the rule's row, or {@link #WHOLE_RECORD} if it is the only one or the rule has failed
  * @param input null if the step has failed
  * @param failure why the step becomes a dead letter, or empty
+ * @param missing the only receivers that lack the message, or null for all
  */
-record Step(long number, SourceRecord record, int row, @Nullable SinkInput input, String failure) {
+record Step(
+        long number,
+        SourceRecord record,
+        int row,
+        @Nullable SinkInput input,
+        String failure,
+        @Nullable Receivers missing) {
 
     static final int WHOLE_RECORD = -1;
 
     /** The low bits of a number count the rows of a record. A rule has at most 10,000. */
     static final int ROW_BITS = 14;
 
+    /** The queues that have rejected a message on this topic. */
+    record Receivers(String topic, Remainder queues) {}
+
+    Step(long number, SourceRecord record, int row, @Nullable SinkInput input, String failure) {
+        this(number, record, row, input, failure, null);
+    }
+
     Step failed(String reason) {
-        return new Step(number, record, row, null, reason);
+        return new Step(number, record, row, null, reason, missing);
+    }
+
+    Step onlyFor(@Nullable Receivers receivers) {
+        return new Step(number, record, row, input, failure, receivers);
     }
 }

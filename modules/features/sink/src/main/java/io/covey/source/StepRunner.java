@@ -2,6 +2,7 @@ package io.covey.source;
 
 import io.covey.broker.publish.SinkInput;
 import io.covey.broker.sink.SinkPort;
+import io.covey.broker.tenant.Remainder;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.numbering.Derivation;
@@ -12,8 +13,10 @@ import io.covey.protocol.Message;
 import io.covey.protocol.pacing.Backoff;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +41,9 @@ final class StepRunner {
     private final String issuer;
     private final String sinkRecordIssuer;
     private final ArrayDeque<Step> steps = new ArrayDeque<>();
+
+    /** The receivers that lack the message of an unfinished step, by its number. Its retries still go to all. */
+    private final Map<Long, Step.Receivers> missing = new HashMap<>();
 
     private EventLoop.@Nullable Cancellable retry;
     private long incarnation;
@@ -134,7 +140,10 @@ final class StepRunner {
 
     private void finish(int count) {
         for (int i = 0; i < count; i++) {
-            steps.remove();
+            Step finished = steps.remove();
+            if (!missing.isEmpty()) {
+                missing.remove(finished.number());
+            }
             attempts = 0;
         }
     }
@@ -154,10 +163,13 @@ final class StepRunner {
                 break;
             }
             String source = RecordConverter.isFromSink(step.record()) ? sinkRecordIssuer : issuer;
+            Step.Receivers only = step.missing();
             messages.add(new SinkPort.Numbered(
-                    new DeduplicationId(source, incarnation, step.number(), floor), stamped(input, nowMillis)));
+                    new DeduplicationId(source, incarnation, step.number(), floor),
+                    stamped(input, nowMillis),
+                    only == null ? null : only.queues()));
         }
-        port.publishRecords(publisher, messages, new Completion(messages.size()));
+        port.publishRecords(publisher, messages, new Completion(messages));
     }
 
     private static SinkInput stamped(SinkInput input, long nowMillis) {
@@ -175,10 +187,18 @@ final class StepRunner {
     }
 
     private final class Completion implements SinkPort.RepublishCallback {
-        private final int size;
+        private final List<SinkPort.Numbered> messages;
 
-        Completion(int size) {
-            this.size = size;
+        Completion(List<SinkPort.Numbered> messages) {
+            this.messages = messages;
+        }
+
+        @Override
+        public void missing(int index, Remainder queues) {
+            SinkPort.Numbered rejected = messages.get(index);
+            missing.put(
+                    rejected.id().number(),
+                    new Step.Receivers(rejected.input().message().topic(), queues));
         }
 
         @Override
@@ -189,7 +209,7 @@ final class StepRunner {
         @Override
         public void published() {
             window = Math.min(WINDOW_MAX, 2 * window);
-            count(size);
+            count(messages.size());
             proceedLater();
         }
 
@@ -237,7 +257,9 @@ final class StepRunner {
     }
 
     private void fail(String reason) {
-        steps.addFirst(steps.remove().failed(reason));
+        Step step = steps.remove();
+        steps.addFirst(step.onlyFor(missing.getOrDefault(step.number(), step.missing()))
+                .failed(reason));
         attempts = 0;
         proceedLater();
     }

@@ -181,6 +181,12 @@ public final class Admission {
         return publication;
     }
 
+    /** Sends an admitted message only to these queues, because the retained store and all other receivers have it. */
+    public void restrict(Publication publication, Remainder only) {
+        publication.skipRetaining();
+        features.deferral().attachRemainder(publication, only);
+    }
+
     private static Publication create(
             MessageSource source,
             PublicationOwner owner,

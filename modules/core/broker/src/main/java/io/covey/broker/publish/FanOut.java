@@ -164,7 +164,12 @@ public final class FanOut {
             publication.addDestination();
             Command append =
                     new Command.Append(publication.message, publication.publisher, publication.origin, bucket.groups());
-            lanes.lane(bucket.partition()).submit(append, true, result -> spread.completed(publication, result));
+            lanes.lane(bucket.partition())
+                    .submit(
+                            append,
+                            true,
+                            result -> spread.completed(
+                                    publication, publication.fromBucket(bucket.partition(), bucket.groups(), result)));
         }
         remainder.parts().forEach(part -> spread.sendToPart(publication, part.queue(), part.generation()));
     }

@@ -6,6 +6,7 @@ import io.covey.broker.publish.PublicationOwner;
 import io.covey.broker.publish.RejectionPolicy;
 import io.covey.broker.publish.SinkInput;
 import io.covey.broker.publish.Violation;
+import io.covey.broker.tenant.Remainder;
 import io.covey.bucket.model.QuotaReason;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,6 +74,7 @@ final class RepublishBatch extends InternalPublisher {
         for (Publication each : publications) {
             QuotaReason rejection = each.rejection();
             if (rejection != null) {
+                publications.subList((int) each.token, publications.size()).forEach(this::reportMissing);
                 callback.rejected((int) each.token, rejection);
                 return;
             }
@@ -84,6 +86,14 @@ final class RepublishBatch extends InternalPublisher {
         }
         // After a failover, the next write comes from another shard and must not overtake this one.
         context.whenReceived(this::report);
+    }
+
+    private void reportMissing(Publication publication) {
+        MissingReceivers missing = publication.hook(MissingReceivers.class);
+        Remainder queues = missing == null ? null : missing.remainder();
+        if (queues != null) {
+            callback.missing((int) publication.token, queues);
+        }
     }
 
     private void report() {

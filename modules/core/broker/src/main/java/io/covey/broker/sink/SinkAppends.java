@@ -162,6 +162,10 @@ public final class SinkAppends implements FanOut.Sinks {
         publication.owner.sentTo(publication, partition);
         append(partition, some, publication.origin(), rejection -> {
             report(publication, some, rejection);
+            MissingReceivers missing = rejection == null ? null : publication.hook(MissingReceivers.class);
+            if (missing != null) {
+                missing.rejectedBySink();
+            }
             publication.confirmed(rejection);
         });
         return lanes.lane(partition).congestion();

@@ -44,14 +44,25 @@ public final class SinkPort {
     /** A message to republish, and the position of its source in the sink's queue. */
     public record Republished(long position, SinkInput input) {}
 
-    /** A message, and the id by which its receivers recognize a retry. */
-    public record Numbered(DeduplicationId id, SinkInput input) {}
+    /**
+     * A message, and the id by which its receivers recognize a retry.
+     *
+     * @param only the only queues that lack a source's message, or null for all receivers
+     */
+    public record Numbered(DeduplicationId id, SinkInput input, @Nullable Remainder only) {
+        public Numbered(DeduplicationId id, SinkInput input) {
+            this(id, input, null);
+        }
+    }
 
     /** Receives the outcome of {@link #republish} and {@link #publishRecords}. */
     public interface RepublishCallback {
 
         /** Reports, before the outcome, that no subscription or sink has taken the published message at this index. */
         default void unmatched(int index) {}
+
+        /** Reports, before a rejection, which queues lack the source's message at this index. All others have it. */
+        default void missing(int index, Remainder queues) {}
 
         /** Reports that all receivers have all messages. */
         void published();
@@ -169,7 +180,12 @@ public final class SinkPort {
         List<Numbered> numbered = messages.stream()
                 .map(each -> new Numbered(new DeduplicationId(issuer, 0, each.position(), floor), each.input()))
                 .toList();
-        publish(MessageSource.REPUBLISH, source, numbered, callback);
+        publish(
+                numbered,
+                callback,
+                (batch, item, index) -> admission.admit(
+                        MessageSource.REPUBLISH, batch, item.input().message(), source, index, item.id()),
+                admission::countAccepted);
     }
 
     /**
@@ -179,15 +195,20 @@ public final class SinkPort {
      * @param messages at least one
      */
     public void publishRecords(String publisher, List<Numbered> messages, RepublishCallback callback) {
-        publish(MessageSource.KAFKA, publisher, messages, callback);
-    }
-
-    private void publish(MessageSource source, String publisher, List<Numbered> messages, RepublishCallback callback) {
         publish(
                 messages,
                 callback,
-                (batch, item, index) ->
-                        admission.admit(source, batch, item.input().message(), publisher, index, item.id()),
+                (batch, item, index) -> {
+                    Publication publication = admission.admit(
+                            MessageSource.KAFKA, batch, item.input().message(), publisher, index, item.id());
+                    Remainder only = item.only();
+                    boolean restricted = only != null && only.partitions() == partitions();
+                    publication.attach(new MissingReceivers(partitions(), restricted));
+                    if (only != null && restricted) {
+                        admission.restrict(publication, only);
+                    }
+                    return publication;
+                },
                 admission::countAccepted);
     }
 
