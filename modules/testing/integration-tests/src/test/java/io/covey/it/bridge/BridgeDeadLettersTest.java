@@ -81,6 +81,33 @@ class BridgeDeadLettersTest {
         }
     }
 
+    @Test
+    void anInvalidIncomingMessageBecomesADeadLetter() throws Exception {
+        try (Mosquitto mosquitto = Mosquitto.start(directory)) {
+            InetSocketAddress remote = new InetSocketAddress(InetAddress.getLoopbackAddress(), mosquitto.port());
+            NodeProcess node = NodeProcess.start(
+                    "invalid",
+                    ports[0],
+                    ports[1],
+                    List.of(
+                            "bridges.hub.address=127.0.0.1:" + mosquitto.port(),
+                            "bridges.hub.topics=y/# in 1",
+                            "validations.lamps.topics=y/#",
+                            "validations.lamps.condition=payload = 'on'"));
+            try (Probe probe = new Probe(new ProbeTarget(remote, remote, true), Mqtt.V5)) {
+                node.awaitReady();
+                Wire publisher = probe.client("p");
+                Waiting.atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+                    publisher.publish("y/1", "broken", 1); // until the bridge has subscribed
+                    assertThat(node.get("/api/v1/dead-letters/invalid.messages"))
+                            .contains("\"y/1\"", "broken", "lamps", "failedAt");
+                });
+            } finally {
+                node.kill();
+            }
+        }
+    }
+
     private static void awaitCounts(NodeProcess node, int queued, int deadLetters) {
         Waiting.atMost(Duration.ofSeconds(60))
                 .untilAsserted(() -> assertThat(node.get("/api/v1/bridges").replace(" ", ""))
