@@ -272,6 +272,7 @@ final class Shard implements ShardLifecycle {
         this.outbox = new OutboxDelivery(
                 loop,
                 state,
+                tenants,
                 lanes,
                 hints,
                 moves,

@@ -35,6 +35,7 @@ import io.covey.bucket.legacy.Format8Groups;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.move.QueueMoves;
+import io.covey.bucket.numbering.Derivation;
 import io.covey.bucket.numbering.Issuer;
 import io.covey.bucket.numbering.TimeScale;
 import io.covey.bucket.outbox.Outbox;
@@ -56,6 +57,7 @@ import io.covey.bucket.spill.QueueSpiller;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Message;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -266,7 +268,8 @@ public final class BucketState {
             case ENQUEUE_RETAINED -> queues.enqueue((Command.EnqueueRetained) command, nowMillis);
             case FETCH -> queues.fetch((Command.Fetch) command, nowMillis);
             case WITHHOLD -> sessions.withheld().withhold((Command.Withhold) command, nowMillis);
-            case RECEIVE_QOS2 -> connections.receive((Command.ReceiveQos2) command);
+
+            case RECEIVE_QOS2 -> receiveQos2((Command.ReceiveQos2) command, nowMillis);
             case RELEASE_QOS2 -> connections.release((Command.ReleaseQos2) command);
             case ADVANCE_WATERMARK -> advanceWatermark((Command.AdvanceWatermark) command, nowMillis);
             case STORE_RETAINED -> retained.retain((Command.StoreRetained) command, nowMillis);
@@ -310,12 +313,15 @@ public final class BucketState {
             case APPEND_TO_GROUP -> appendToGroup((GroupCommand.Append) command, nowMillis);
             case ATTACH_TO_GROUP -> groups.attach((GroupCommand.Attach) command);
             case CHECK_CLAIM -> groups.check((GroupCommand.CheckClaim) command);
+            case FORGET_EPOCH -> groups.current().forgetEpoch((GroupCommand.ForgetEpoch) command);
             case SETTLE_LOANS -> groups.queues().settle((GroupCommand.Settle) command, nowMillis);
             case UPDATE_GROUP -> groups.queues().update((GroupCommand.Update) command, nowMillis);
             case DECLARE_GROUP -> groups.declarations().declare((DeclarationCommand.Declare) command);
             case UNDECLARE_GROUP -> groups.declarations().undeclare((DeclarationCommand.Undeclare) command);
             case STORE_DEAD_LETTER ->
                 sinks.storeDeadLetter((DeclarationCommand.StoreDeadLetter) command, batchOwner, nowMillis);
+            case APPEND_DEAD_LETTER ->
+                sinks.appendDeadLetter((DeclarationCommand.AppendDeadLetter) command, batchOwner, nowMillis);
             case REPLAY_DEAD_LETTERS ->
                 groups.declarations().replay((DeclarationCommand.ReplayDeadLetters) command, nowMillis);
             case MEASURE_RECEIVERS -> probe.measure((SpaceCommand.MeasureReceivers) command, nowMillis);
@@ -347,6 +353,24 @@ public final class BucketState {
             case DELETE_TENANT -> tenants.delete((MaintenanceCommand.DeleteTenant) command, nowMillis);
             case PIN_QUEUE -> spiller.pin((MaintenanceCommand.PinQueue) command, nowMillis);
         };
+    }
+
+    /** Makes all attempts of a publish agree on whether it is a dead letter, even if a validation changes [exactly once]. */
+    private Result receiveQos2(Command.ReceiveQos2 receive, long nowMillis) {
+        Result result = connections.receive(receive);
+        if (!(result instanceof Result.Qos2Received received) || !(received.repeated() || receive.invalid())) {
+            return result;
+        }
+        long incarnation =
+                Objects.requireNonNull(sessions.find(receive.clientId())).incarnation();
+        DeduplicationId choice = DeduplicationId.ofClient(
+                        receive.clientId(), incarnation, received.number(), received.floor())
+                .derive(Derivation.CHOSEN_INVALID);
+        if (!received.repeated()) {
+            appendOrigins.record(choice, nowMillis);
+        }
+        return new Result.Qos2Received(
+                received.number(), received.floor(), received.repeated(), appendOrigins.isDuplicate(choice));
     }
 
     private Result advanceWatermark(Command.AdvanceWatermark advance, long nowMillis) {

@@ -2,8 +2,7 @@ package io.covey.source;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.covey.broker.publish.SinkInput;
-import io.covey.bucket.model.SessionKind;
+import io.covey.broker.tenant.Remainder;
 import io.covey.deadletter.DeadLetter;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -22,24 +21,7 @@ final class SourceLetters {
     private static final int VERSION = 1;
     private static final int REASON_CHARS_MAX = 1_000;
 
-    /** Has more levels than the queues of sinks, which therefore ignore it. */
-    private static final String QUEUE_PREFIX = SessionKind.SINK_QUEUE.clientId(SinkInput.SOURCE_PREFIX);
-
-    private static final String QUEUE_SUFFIX = "/dead-letters";
-
     private SourceLetters() {}
-
-    /** Returns the client id of a source's dead-letter queue. */
-    static String queueOf(String source) {
-        return QUEUE_PREFIX + source + QUEUE_SUFFIX;
-    }
-
-    /** Returns the source whose dead-letter queue has this client id, or null. */
-    static @Nullable String sourceOf(String queue) {
-        return queue.startsWith(QUEUE_PREFIX) && queue.endsWith(QUEUE_SUFFIX)
-                ? queue.substring(QUEUE_PREFIX.length(), queue.length() - QUEUE_SUFFIX.length())
-                : null;
-    }
 
     /** Returns the letter of a failed step. The bucket sets its time. */
     static Message encode(Step step) {
@@ -54,6 +36,10 @@ final class SourceLetters {
         for (SourceRecord.Header header : record.headers()) {
             writeBytes(header.name().getBytes(UTF_8), out);
             writeBytes(header.value(), out);
+        }
+        Step.Receivers missing = step.missing();
+        if (missing != null) { // earlier releases ignore it
+            missing.queues().write(out.string(missing.topic()));
         }
         return new Message(
                 record.topic(), out.toByteArray(), QoS.AT_LEAST_ONCE, false, Properties.EMPTY, 0, Message.NEVER);
@@ -76,7 +62,13 @@ final class SourceLetters {
         int row = in.i32();
         SourceRecord record = new SourceRecord(
                 letter.topic(), in.i32(), in.i64(), in.i64(), readBytes(in), readBytes(in), readHeaders(in));
-        return new Step(0, record, row, null, reason);
+        return new Step(
+                0,
+                record,
+                row,
+                null,
+                reason,
+                in.remaining() == 0 ? null : new Step.Receivers(in.string(), Remainder.read(in)));
     }
 
     private static byte @Nullable [] readBytes(ByteReader in) {
@@ -104,6 +96,20 @@ final class SourceLetters {
                 letter.publishedAtMillis(),
                 "partition " + record.partition() + ", offset " + record.offset()
                         + (step.row() == Step.WHOLE_RECORD ? "" : ", row " + (step.row() + 1)) + ": " + step.failure(),
-                new DeadLetter.Content("", record.topic(), record.timestamp(), body, true));
+                new DeadLetter.Content("", record.topic(), record.timestamp(), body, true),
+                describe(step.missing()));
+    }
+
+    private static String describe(Step.@Nullable Receivers missing) {
+        if (missing == null) {
+            return "";
+        }
+        List<String> names = new ArrayList<>();
+        for (Remainder.InBucket bucket : missing.queues().buckets()) {
+            names.add("the subscribers in partition " + bucket.partition());
+            names.addAll(bucket.groups());
+        }
+        missing.queues().parts().forEach(part -> names.add(part.queue().name()));
+        return names.isEmpty() ? "none" : String.join(", ", names);
     }
 }

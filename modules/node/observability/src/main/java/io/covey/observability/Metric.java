@@ -74,8 +74,7 @@ public enum Metric {
             "messages that a bridge has neither forwarded nor kept as dead letters",
             "`refused`: rejected permanently. `too_large`: above the remote broker's limit. `unacknowledged`:"
                     + " the remote broker closed the connection or never responded. `invalid`: the mapped topic is"
-                    + " invalid. `no_rule`: queued under earlier rules. `dead_letters_full`: the dead-letter queue was"
-                    + " at its limit. `expired`: expired during retries. `slow`: QoS 0 that the remote"
+                    + " invalid. `no_rule`: queued under earlier rules. `expired`: expired during retries. `slow`: QoS 0 that the remote"
                     + " broker did not read in time. `loop` (returned to this cluster) and `duplicate` (overlapping"
                     + " rules) are not losses.",
             "bridge",
@@ -303,7 +302,7 @@ public enum Metric {
     DEAD_LETTERS_BYTES(
             Kind.GAUGE,
             "covey_dead_letters_bytes",
-            "size of the dead letters of a sink, source, bridge or group, named like `sinks.archive`",
+            "size of a dead-letter queue, named like `sinks.archive`",
             "Near covey_dead_letters_limit_bytes: replay or purge them. Aggregate over nodes with max().",
             "queue"),
     DEAD_LETTERS_LIMIT_BYTES(

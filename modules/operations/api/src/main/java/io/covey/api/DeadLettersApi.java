@@ -17,6 +17,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The routes that list, purge and replay dead letters. */
 public final class DeadLettersApi {
+    public static final Endpoint<Void, DeadLetterQueueList> LIST = Endpoint.get("/api/v1/dead-letters")
+            .id("getDeadLetters")
+            .summary("List the queues that have dead letters")
+            .build(Void.class, DeadLetterQueueList.class);
+
+    public static final DeadLetterEndpoints OF_QUEUES =
+            declare("queue", "/api/v1/dead-letters/{name}", "DeadLettersName");
+
     public static final DeadLetterEndpoints OF_SINKS = declare("sink", "Sinks");
     public static final DeadLetterEndpoints OF_SOURCES = declare("source", "Sources");
     public static final DeadLetterEndpoints OF_BRIDGES = declare("bridge", "Bridges");
@@ -26,9 +34,10 @@ public final class DeadLettersApi {
     private DeadLettersApi() {}
 
     /**
-     * The routes that sinks and bridges have in common.
+     * The routes of one dead-letter queue.
      *
-     * @param owner {@code sink} or {@code bridge}
+     * @param owner what the path names: a {@code queue}, or the {@code sink}, {@code source}, {@code bridge} or {@code
+     *     group} that has it
      */
     public record DeadLetterEndpoints(
             String owner,
@@ -37,8 +46,10 @@ public final class DeadLettersApi {
             Endpoint<ReplayRequest, Replayed> replay) {}
 
     private static DeadLetterEndpoints declare(String owner, String idPart) {
-        String path = "/api/v1/" + owner + "s/{name}/dead-letters";
-        String id = idPart + "NameDeadLetters";
+        return declare(owner, "/api/v1/" + owner + "s/{name}/dead-letters", idPart + "NameDeadLetters");
+    }
+
+    private static DeadLetterEndpoints declare(String owner, String path, String id) {
         String notFound = "The " + owner + " does not exist";
         return new DeadLetterEndpoints(
                 owner,
@@ -53,21 +64,30 @@ public final class DeadLettersApi {
                         .description(
                                 owner.equals("source")
                                         ? "They are Kafka records, which have no tenant."
-                                        : "With tenant, one request runs for about 8 seconds, and moves the other dead letters"
-                                                + " to the end. If remaining is above 0, repeat it with that number as limit,"
-                                                + " which restores their order.")
+                                        : "With tenant, one request runs for about 8 seconds. If remaining is above 0, repeat"
+                                                + " it with that number as limit.")
                         .error(404, notFound)
                         .error(412, Confirmation.OUTDATED)
                         .build(PurgeRequest.class, Purged.class),
                 Endpoint.post(path + "/replay")
                         .id("post" + id + "Replay")
-                        .summary("Append the dead letters of a " + owner + " to its queues again")
+                        .summary("Send the dead letters of a " + owner + " to their receivers again")
                         .description("One request replays for about 8 seconds. If remaining is above 0, repeat it"
                                 + " with that number as limit. A failure has status 503, with replayed and remaining"
                                 + " beside error.")
                         .error(404, notFound)
                         .build(ReplayRequest.class, Replayed.class));
     }
+
+    /** The response of {@link #LIST}. */
+    public record DeadLetterQueueList(
+            @Doc("sorted by name") List<DeadLetterQueueView> queues,
+            @Doc("whether there are more queues than one response lists") boolean truncated,
+            Missing missing) {}
+
+    /** An element of {@link DeadLetterQueueList#queues}. */
+    public record DeadLetterQueueView(
+            @Doc("such as sinks.archive or groups.jobs") String name, long deadLetters, long bytes) {}
 
     /** The request of {@link DeadLetterEndpoints#list}. */
     public record DeadLetterQuery(
@@ -78,16 +98,21 @@ public final class DeadLettersApi {
 
     /** The response of {@link DeadLetterEndpoints#list}. */
     public record DeadLetterList(
-            @Doc("a row that this release cannot read has only failedAt and reason") List<DeadLetterView> deadLetters,
+            @Doc("a row that this release cannot read has only failedAt, reason and receivers")
+                    List<DeadLetterView> deadLetters,
             @Doc("the number of all dead letters, listed or not") long total,
             @Doc("whether their size has ended the list before limit: about 8 MiB, or 1 MiB from disk or of a bridge")
                     boolean truncated) {}
 
     /** An element of {@link DeadLetterList#deadLetters}. */
     public record DeadLetterView(
-            @Doc("when the row became a dead letter (RFC 3339); absent for a bridge") @OmitIfNull @Nullable
+            @Doc("when it became a dead letter (RFC 3339); absent for a letter that a bridge of 0.5 has stored")
+                    @OmitIfNull
+                    @Nullable
                     Instant failedAt,
             @PayloadData(PayloadData.HIDDEN) String reason,
+            @Doc("the tenant of the topic") @OmitIfNull @Nullable String tenant,
+            @Doc("where a replay sends it") @OmitIfNull @Nullable String receivers,
             @Doc("the publisher or, for a group, the member of the last delivery; empty if it is unknown")
                     @OmitIfNull
                     @Nullable
@@ -112,7 +137,7 @@ public final class DeadLettersApi {
     public record PurgeRequest(
             String name,
             @Doc("delete only the dead letters on this tenant's topics") @Nullable String tenant,
-            @Doc("with tenant: examine only this many of the oldest dead letters")
+            @Doc("with tenant: the value of remaining in the previous response")
                     @OnlyWith(field = "tenant")
                     @Range(min = 1)
                     @Nullable
@@ -122,7 +147,7 @@ public final class DeadLettersApi {
     /** The response of {@link DeadLetterEndpoints#purge}. */
     public record Purged(
             long purged,
-            @Doc("with tenant: the requested dead letters that this request has not examined") @OmitIfNull @Nullable
+            @Doc("with tenant: the dead letters that a further request must examine") @OmitIfNull @Nullable
                     Long remaining,
             @Doc("with tenant: its dead letters that the queue still has, including new ones") @OmitIfNull @Nullable
                     Long left,

@@ -8,7 +8,7 @@ import io.covey.broker.tenant.TenantReport;
 import io.covey.bucket.Bucket;
 import io.covey.config.MqttKeys;
 import io.covey.config.TenantKeys;
-import io.covey.deadletter.DeadLetterQueue;
+import io.covey.deadletter.ClientDeadLetters;
 import io.covey.local.ProcessClock;
 import io.covey.management.cluster.Drain;
 import io.covey.management.query.ClusterTime;
@@ -128,7 +128,6 @@ final class CoveyServer {
                     node.running,
                     incarnations,
                     new ManagedBridges(node.settings.nodeName(), () -> node.bridges),
-                    this::deadLettersOfBridge,
                     new NodeBackup(node.settings.partitions(), node.backend, node.running)));
         }
     }
@@ -179,6 +178,9 @@ final class CoveyServer {
         watchTenants();
         watchGroups();
         node.managementVertx.setPeriodic(
+                ClientDeadLetters.POLL_MILLIS,
+                timer -> node.sinks.clientDeadLetters().poll());
+        node.managementVertx.setPeriodic(
                 Validations.POLL_MILLIS,
                 timer -> node.managementVertx.executeBlocking(Executors.callable(node.validations::poll)));
     }
@@ -192,11 +194,6 @@ final class CoveyServer {
         node.close();
         node.environment.logProgress("stopped; node=" + node.settings.nodeName());
         ended.countDown();
-    }
-
-    private @Nullable DeadLetterQueue deadLettersOfBridge(String name) {
-        NodeBridges opened = node.bridges;
-        return opened == null ? null : opened.deadLetterQueue(name);
     }
 
     private Authenticator withFlappingThrottle(Authenticator authenticator) {

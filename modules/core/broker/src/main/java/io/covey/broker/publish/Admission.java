@@ -96,9 +96,13 @@ public final class Admission {
         Publication publication = prepare(
                 new Publication(source, owner, message, connection.clientId(), token, packetId, delaySeconds),
                 connection);
-        if (publication.violation != null) {
-            return publication;
-        }
+        return publication.violation == null ? admitValid(publication, connection) : publication;
+    }
+
+    /** Completes the admission of a connection's publish that has no violation. */
+    Publication admitValid(Publication publication, SessionHandle connection) {
+        MessageSource source = publication.source;
+        Message message = publication.message;
         connection.events().publishReceived(publication.publisher, message);
         Tracer tracer = connection.tracer();
         if (tracer != null) {
@@ -114,7 +118,7 @@ public final class Admission {
             // The connections of the REST API and of the self-test report nothing themselves.
             (source.isApi() ? events : connection.events()).admitted(source, publication.publisher, message);
         }
-        if (source == MessageSource.REST && packetId == 0 && publication.isAccepted()) {
+        if (source == MessageSource.REST && publication.packetId == 0 && publication.isAccepted()) {
             features.receipts().deduplicate(publication);
         }
         features.capacity().attach(publication);
@@ -123,6 +127,15 @@ public final class Admission {
 
     void rejectedByQueue(Publication publication) {
         features.capacity().rejectedByQueue(publication);
+    }
+
+    /** Returns the limit for the dead letter of an invalid message, which is 0 while the disk is full. */
+    long deadLetterLimit(Publication invalid) {
+        String tenant = Namespace.tenantOf(invalid.message.topic());
+        String publisher = tenant.isEmpty() ? invalid.publisher : tenant;
+        return state.storageFull()
+                ? 0
+                : state.deadLetterBudget().limitForInvalid(publisher, invalid.message.sizeBytes());
     }
 
     /** Stamps and validates a message, and attaches the features that depend on its topic. */
@@ -174,6 +187,12 @@ public final class Admission {
             features.capacity().attach(publication);
         }
         return publication;
+    }
+
+    /** Sends an admitted message only to these queues, because the retained store and all other receivers have it. */
+    public void restrict(Publication publication, Remainder only) {
+        publication.skipRetaining();
+        features.deferral().attachRemainder(publication, only);
     }
 
     private static Publication create(

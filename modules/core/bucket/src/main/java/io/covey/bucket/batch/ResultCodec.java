@@ -63,6 +63,7 @@ public final class ResultCodec {
             case APPENDED -> writeAppended(out, (Result.Appended) result);
             case DISPATCHED -> writeDispatched(out, (Result.Dispatched) result);
             case WITHHELD -> writeWithheld(out, (Result.Withheld) result);
+            case SUPERSEDED -> out.varLong(((Result.Superseded) result).epoch());
             case QOS2_RECEIVED -> writeQos2Received(out, (Result.Qos2Received) result);
             case MESSAGE_ID_CLAIMED -> writeMessageId(out, (Result.MessageIdClaimed) result);
             case QOS2_RELEASED -> writeQos2Released(out, (Result.Qos2Released) result);
@@ -141,7 +142,9 @@ public final class ResultCodec {
                         Result.WithheldState.read(in),
                         in.bool(),
                         readDispatched(in));
-            case QOS2_RECEIVED -> new Result.Qos2Received(in.varLong(), in.varLong(), in.bool());
+
+            case SUPERSEDED -> new Result.Superseded(in.varLong());
+            case QOS2_RECEIVED -> readQos2Received(in);
             case MESSAGE_ID_CLAIMED -> new Result.MessageIdClaimed(in.varLong(), in.varLong(), in.bool(), in.string());
             case QOS2_RELEASED -> new Result.Qos2Released(in.bool(), in.varLong(), in.varLong());
             case RETAINED_STORED ->
@@ -292,10 +295,6 @@ public final class ResultCodec {
                 in.varLong(),
                 in.varInt(),
                 ListCodec.read(in, ResultCodec::readProgress));
-    }
-
-    private static ByteWriter writeQos2Received(ByteWriter out, Result.Qos2Received numbered) {
-        return out.varLong(numbered.number()).varLong(numbered.floor()).bool(numbered.repeated());
     }
 
     private static ByteWriter writeMessageId(ByteWriter out, Result.MessageIdClaimed claimed) {
@@ -632,5 +631,18 @@ public final class ResultCodec {
                 in.varInt(),
                 (flags & PREPARED) != 0,
                 (flags & WITH_USER) == 0 ? null : in.string()));
+    }
+
+    private static ByteWriter writeQos2Received(ByteWriter out, Result.Qos2Received received) {
+        return out.varLong(received.number())
+                .varLong(received.floor())
+                .u8((received.repeated() ? 1 : 0) | (received.invalid() ? 2 : 0));
+    }
+
+    private static Result readQos2Received(ByteReader in) {
+        long number = in.varLong();
+        long floor = in.varLong();
+        int flags = in.u8();
+        return new Result.Qos2Received(number, floor, (flags & 1) != 0, (flags & 2) != 0);
     }
 }

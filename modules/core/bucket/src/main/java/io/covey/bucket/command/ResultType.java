@@ -44,6 +44,7 @@ public enum ResultType {
     REDIRECTED(65),
     SETTLED(66),
     QUEUE_SIZES(123),
+    SUPERSEDED(44),
     MESSAGES_DROPPED(96),
     SESSION_LIST(97),
     SESSIONS_DELETED(98),

@@ -25,7 +25,8 @@ public record DeliveryWait(Cause cause, String holder) {
         RETRY_DELAY("the retry-delay of a message whose delivery has failed"),
         RECEIPTS("earlier delivery receipts to be accepted by their sinks and subscribers"),
         MOVE("a move of its queued messages to another session"),
-        WITHHELD("its withheld messages to be checked against the ACL again");
+        WITHHELD("its withheld messages to be checked against the ACL again"),
+        BACKLOG_WITHHELD("the other members to take the group's backlog, because it has subscribed at QoS 0");
 
         private final String description;
 

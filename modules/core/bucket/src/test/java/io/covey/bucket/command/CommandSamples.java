@@ -13,6 +13,8 @@ import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.Will;
 import io.covey.bucket.model.event.ClientEvent;
+import io.covey.protocol.Message;
+import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
 import io.covey.protocol.Sender;
 import io.covey.routing.RouteRequest;
@@ -161,6 +163,7 @@ final class CommandSamples extends Samples<Command> {
                 new GroupCommand.Update(
                         new GroupUpdate.Configure(QUEUE, LAYOUT, POLICY, false, SIZE, DECLARATION), 301));
         add("delete", new GroupCommand.Update(new GroupUpdate.Delete(QUEUE), 301));
+        add(new GroupCommand.ForgetEpoch("f", "c", 301));
         add("size", new GroupCommand.Update(new GroupUpdate.Size(QUEUE, LAYOUT, SIZE), 301));
         add(
                 "unlock",
@@ -223,6 +226,11 @@ final class CommandSamples extends Samples<Command> {
         add(new MaintenanceCommand.TrimTenant("acme", 301, 302));
         add(new MaintenanceCommand.DeleteTenant("acme"));
         add(new MaintenanceCommand.PurgeTenantLetters("queue", "acme", 301, false));
+        add(new DeclarationCommand.AppendDeadLetter(
+                "queue",
+                new Message("t", new byte[] {1}, QoS.AT_LEAST_ONCE, true, Properties.EMPTY, 0, Message.NEVER),
+                new DeduplicationId("source", 1, 2, 3),
+                301));
         add("restamps", new MaintenanceCommand.PurgeTenantLetters("queue", "acme", 301, true));
     }
 

@@ -50,7 +50,7 @@ public final class GroupsCommand extends AdminCommand {
     boolean force;
 
     @Mixin
-    DeadLetterOptions deadLetters = new DeadLetterOptions();
+    DeadLettersCommand.Options deadLetters = new DeadLettersCommand.Options();
 
     private final Map<String, String> settings = new LinkedHashMap<>();
 
@@ -250,7 +250,7 @@ public final class GroupsCommand extends AdminCommand {
                 "deleted " + name + " with " + deleted.deadLetters() + " dead letters"
                         + (deleted.members() == 0
                                 ? " and " + deleted.messages() + " messages"
-                                : "; its " + deleted.messages() + " messages stay until its last member leaves"));
+                                : "; its " + deleted.messages() + " messages stay with its members"));
         return reportMissing(deleted.missing());
     }
 }

@@ -55,7 +55,7 @@ class BridgeDeadLettersTest {
                 }
                 awaitCounts(node, 0, 250);
                 assertThat(node.get(PATH + "?limit=1"))
-                        .contains("\"x/0\"", "longer than the limit")
+                        .contains("\"x/0\"", "longer than the limit", "failedAt", "bridges.hub")
                         .doesNotContain("x/1");
 
                 mosquitto.stop(); // the replayed messages stay in the bridge's queue
@@ -75,6 +75,33 @@ class BridgeDeadLettersTest {
                 assertThat(covey("--purge", "--confirm", token)).contains("20 dead letters purged");
                 assertThat(node.get(PATH)).doesNotContain("x/");
                 assertIdIsReserved(address, "$bridge/removed/dead-letters");
+            } finally {
+                node.kill();
+            }
+        }
+    }
+
+    @Test
+    void anInvalidIncomingMessageBecomesADeadLetter() throws Exception {
+        try (Mosquitto mosquitto = Mosquitto.start(directory)) {
+            InetSocketAddress remote = new InetSocketAddress(InetAddress.getLoopbackAddress(), mosquitto.port());
+            NodeProcess node = NodeProcess.start(
+                    "invalid",
+                    ports[0],
+                    ports[1],
+                    List.of(
+                            "bridges.hub.address=127.0.0.1:" + mosquitto.port(),
+                            "bridges.hub.topics=y/# in 1",
+                            "validations.lamps.topics=y/#",
+                            "validations.lamps.condition=payload = 'on'"));
+            try (Probe probe = new Probe(new ProbeTarget(remote, remote, true), Mqtt.V5)) {
+                node.awaitReady();
+                Wire publisher = probe.client("p");
+                Waiting.atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+                    publisher.publish("y/1", "broken", 1); // until the bridge has subscribed
+                    assertThat(node.get("/api/v1/dead-letters/invalid.messages"))
+                            .contains("\"y/1\"", "broken", "lamps", "failedAt");
+                });
             } finally {
                 node.kill();
             }
