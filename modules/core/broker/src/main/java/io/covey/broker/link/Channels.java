@@ -78,6 +78,10 @@ public final class Channels {
         return state.members().nodes().contains(shard.node());
     }
 
+    public boolean isOnOtherNode(ShardAddress shard) {
+        return shard.node() != self.node();
+    }
+
     private void flushAtEndOfTurn() {
         if (!flushing) {
             flushing = true;

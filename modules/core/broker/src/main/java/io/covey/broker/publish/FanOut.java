@@ -136,8 +136,14 @@ public final class FanOut {
         ShardMessage.Publishes.PublishItem item = new ShardMessage.Publishes.PublishItem(
                 publication.publisher, publication.message, publication.origin, null);
         BackPressureSource congested = null;
+        boolean acknowledged = publication.message.qos() != QoS.AT_MOST_ONCE && publication.owner.acknowledges();
         for (int i = 0; i < shards.size(); i++) {
-            congested = either(congested, channels.offer(shards.get(i), item));
+            ShardAddress shard = shards.get(i);
+            congested = either(congested, channels.offer(shard, item));
+            if (acknowledged && channels.isOnOtherNode(shard)) { // this node's shards fail together
+                publication.unconfirmedShards++;
+                channels.whenReceived(shard, publication::shardConfirmed);
+            }
         }
         return congested;
     }

@@ -55,6 +55,8 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
     boolean suspended;
     /** The number of unconfirmed commands. */
     int outstanding;
+    /** The shards of other nodes that have yet to confirm it. Only the acknowledgement waits for them. */
+    int unconfirmedShards;
 
     // Its outcome.
     /** Why admission has rejected the message, or null. */
@@ -279,6 +281,14 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
         refused = refused == null ? rejection : refused;
         outstanding--;
         finishIfConfirmed();
+    }
+
+    /** Records that a shard of another node has delivered the message, or has left. */
+    void shardConfirmed() {
+        unconfirmedShards--;
+        if (unconfirmedShards == 0 && stage == Stage.FINISHED) {
+            owner.shardsConfirmed(this);
+        }
     }
 
     /** Ends the stage confirm, unless responses are missing or a hook adds a step. */

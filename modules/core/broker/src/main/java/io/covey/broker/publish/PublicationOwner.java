@@ -57,6 +57,14 @@ public interface PublicationOwner {
     /** Handles the outcome, after all buckets and their backups have responded. */
     void finished(Publication publication);
 
+    /** Returns whether the owner sends PUBACK or PUBREC, for which it needs {@link #shardsConfirmed}. */
+    default boolean acknowledges() {
+        return false;
+    }
+
+    /** Handles a finished publication whose last confirmation from another node's shard has now arrived. */
+    default void shardsConfirmed(Publication publication) {}
+
     /** Returns the queued publications in order, starting with the one that is advancing. */
     Stream<Publication> queued();
 

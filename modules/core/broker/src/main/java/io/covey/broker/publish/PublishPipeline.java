@@ -336,6 +336,10 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
         Publication first = qosOrder == null ? null : qosOrder.oldestUnconfirmed();
         PublishWait wait = PublishWait.CONFIRMATION;
         if (first == null) {
+            first = responses.oldestAwaitingShards();
+            wait = PublishWait.SUBSCRIBER_NODE;
+        }
+        if (first == null) {
             first = queue.publications().findFirst().orElse(null);
             wait = queue.first() instanceof QueuedPacket.Request request
                     ? waitOf(request)
@@ -523,6 +527,17 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
         responses.finished(publication);
     }
 
+    @Override
+    public boolean acknowledges() {
+        return true;
+    }
+
+    @Override
+    public void shardsConfirmed(Publication publication) {
+        shard.clock.nowMillis();
+        responses.shardsConfirmed(publication);
+    }
+
     /**
      * Rejects the queued messages that the publisher will resend after this rejected one. Buckets would drop those resends
      * as duplicates, so this message would follow them, and replace their retained values [MQTT-4.6.0-6].
@@ -579,7 +594,7 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
         return usedChannels;
     }
 
-    /** Returns whether all publishes and requests are complete. */
+    /** Returns whether all publishes and requests are complete, apart from the confirmations of channels. */
     public boolean isIdle() {
         return requests == 0 && responses.isIdle();
     }

@@ -14,6 +14,8 @@ import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.topic.Namespace;
+import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Completes one connection's publishes: chooses the reason code, and acknowledges if the node still holds its lease
@@ -26,6 +28,9 @@ final class PublishResponses {
     private final ShardStatus status;
     private final ClientConnection wire;
     private int pending;
+
+    /** The finished publishes that other nodes have yet to confirm, oldest first. Null while there are none. */
+    private @Nullable ArrayDeque<Publication> awaitingShards;
 
     PublishResponses(
             SessionHandle session, Publisher connection, ShardClock clock, ShardStatus status, ClientConnection wire) {
@@ -75,12 +80,32 @@ final class PublishResponses {
         pending--;
     }
 
+    /** Ignores the acknowledgements that wait for other nodes, because a closed connection sends none. */
     boolean isIdle() {
-        return pending == 0;
+        return pending == (awaitingShards == null ? 0 : awaitingShards.size());
+    }
+
+    @Nullable
+    Publication oldestAwaitingShards() {
+        return awaitingShards == null ? null : awaitingShards.peek();
+    }
+
+    /** Acknowledges a publish that has waited for the shards of other nodes. */
+    void shardsConfirmed(Publication publication) {
+        if (awaitingShards != null && awaitingShards.remove(publication)) {
+            awaitingShards = awaitingShards.isEmpty() ? null : awaitingShards;
+            finished(publication);
+        }
     }
 
     void finished(Publication publication) {
         boolean rejected = publication.refused != null || publication.violation != null;
+        if (publication.unconfirmedShards > 0 && !rejected && session.isOpen()) {
+            // [no silent gap] Only this node could resend the message, so the publisher must keep it.
+            awaitingShards = awaitingShards == null ? new ArrayDeque<>(2) : awaitingShards;
+            awaitingShards.add(publication);
+            return;
+        }
         ReasonCode rejection =
                 publication.violation == null ? ReasonCode.QUOTA_EXCEEDED : publication.violation.reason();
         if (rejected && publication.packetId != 0 && reachesSender(rejection)) {

@@ -28,6 +28,9 @@ public enum PublishWait {
     DEFERRAL_PATH("the partition of its tenant's deferred queue to respond", Remedies.PARTITIONS),
     BROADCAST_WINDOW("the client's earlier broadcasts to reach their receivers", "Send fewer broadcasts, or add nodes"),
     CONFIRMATION("the partitions of its receivers to replicate it and write it to disk", Remedies.PARTITIONS),
+    SUBSCRIBER_NODE(
+            "another node to confirm that its subscribers have it",
+            "Run covey status, and check for a node that does not respond"),
     RETRY("a retry, because the {quota} limit has rejected it", "Free space under that limit, or raise it");
 
     private final String description;

@@ -361,24 +361,31 @@ class PublishTest {
         TestCluster.TestNode other = cluster.start(2, 1);
         TestClient subscriber = other.client().connect("s", true, 0);
         subscriber.subscribe("a", QoS.AT_LEAST_ONCE);
-        TestClient publisher = node.client().connect("p", true, 0);
         TestClient careless = node.client().connect("q", true, 0);
         cluster.lost = message -> message instanceof ShardMessage.Publishes;
 
+        List<TestClient> publishers = new ArrayList<>();
         for (int i = 0; i < Channel.MESSAGES_MAX + 100; i++) {
-            publisher.publish("a", "" + i, QoS.AT_LEAST_ONCE);
+            if (i % 128 == 0) { // each stays below its limit of unacknowledged publishes
+                publishers.add(node.client().connect("p" + i, true, 0));
+            }
+            publishers.get(i / 128).publish("a", "" + i, QoS.AT_LEAST_ONCE);
         }
+        TestClient publisher = publishers.get(publishers.size() - 1);
         careless.publish("a", "dropped", QoS.AT_MOST_ONCE);
         pass(20);
         assertThat(publisher.reads).isFalse();
-        assertThat(publisher.pubAcks()).as("the others wait").hasSize(Channel.MESSAGES_MAX);
+        assertThat(publishers)
+                .as("[no silent gap]")
+                .flatMap(TestClient::pubAcks)
+                .isEmpty();
         assertThat(node.events.dropped).containsEntry(DropReason.CHANNEL_FULL, 1);
 
         cluster.lost = message -> false;
         pass(3_000);
 
         assertThat(publisher.reads).isTrue();
-        assertThat(publisher.pubAcks()).hasSize(Channel.MESSAGES_MAX + 100);
+        assertThat(publishers).flatMap(TestClient::pubAcks).hasSize(Channel.MESSAGES_MAX + 100);
         List<String> expected = new ArrayList<>();
         for (int i = 0; i < Channel.MESSAGES_MAX + 100; i++) {
             expected.add("" + i);

@@ -103,10 +103,12 @@ class WillOrderTest {
     void aWillThatWaitsForAFullChannelComesFirst() {
         transientWatcher.subscribe("bulk", QoS.AT_LEAST_ONCE);
         node.client().connect(DEVICE, true, 0, will("offline", false));
-        TestClient bulk = node.client().connect("bulk", true, 0);
+        List<TestClient> bulk = IntStream.range(0, 64)
+                .mapToObj(i -> node.client().connect("bulk" + i, true, 0))
+                .toList();
         cluster.lost = message -> message instanceof ShardMessage.Publishes;
         for (int i = 0; i < Channel.MESSAGES_MAX; i++) {
-            bulk.publish("bulk", "", QoS.AT_LEAST_ONCE);
+            bulk.get(i % bulk.size()).publish("bulk", "", QoS.AT_LEAST_ONCE);
         }
         TestClient second = node.client().connect(DEVICE, true, 0);
         second.publish("unrelated", "", QoS.AT_LEAST_ONCE);

@@ -16,7 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Records what clients sent and received. {@link SubscriptionChecker} checks subscriptions, {@link WillChecker} wills,
@@ -85,9 +84,6 @@ public final class History {
         boolean arrived;
 
         long acknowledgedMicros = NEVER;
-
-        @Nullable
-        SimulatedProcess acknowledgedBy;
 
         private Published(
                 PublishKey key, int index, QoS qos, boolean expires, boolean reportsRejections, long nowMicros) {
@@ -180,15 +176,15 @@ public final class History {
         find(key).unordered = true;
     }
 
-    /** Records a PUBACK or the first PUBREC from the given node incarnation. */
-    public void acknowledged(PublishKey key, SimulatedProcess by) {
+    /** Records a PUBACK or the first PUBREC. */
+    public void acknowledged(PublishKey key) {
         Published message = published.get(key);
         if (message == null) {
             throw new InvariantViolated("acknowledgement for a message that was never published: " + key);
         }
         if (!message.isAcknowledged()) {
             message.acknowledgedMicros = events.nowMicros();
-            message.acknowledgedBy = by;
+
             acknowledged.add(message);
         }
     }

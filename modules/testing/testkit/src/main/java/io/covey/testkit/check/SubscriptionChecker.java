@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * UNSUBSCRIBE, no acknowledged message may be lost [durable before ack]. A QoS 2 message arrives once [exactly once].
  * Messages of one publisher and topic arrive in order [message ordering]. No new message arrives after UNSUBACK.
  *
- * <p>A transient session may lose messages when its connection closes. Before that, a message may be missing only if
- * the node that acknowledged it died before it could resend it. A full queue is no excuse [no silent gap].
+ * <p>A transient session may lose messages when its connection closes. Before that, neither a full queue nor
+ * the failure of the publisher's node is an excuse [no silent gap].
  */
 public final class SubscriptionChecker {
     /** The maximum time until a node resends a message lost between nodes, even if the receiving node was frozen. */
@@ -278,7 +278,7 @@ public final class SubscriptionChecker {
     }
 
     private boolean isOwed(Published message) {
-        if (message.expires || !persistent && mayBeLostWithItsNode(message)) {
+        if (message.expires) {
             return false;
         }
         for (Span span : live) {
@@ -297,10 +297,5 @@ public final class SubscriptionChecker {
         boolean overtaken = message.key.number() < span.newest.getOrDefault(message.key.orderingKey(), 0L)
                 && !history.mayHaveMetFullQueue(message);
         return open || overtaken;
-    }
-
-    private boolean mayBeLostWithItsNode(Published message) {
-        SimulatedProcess by = message.acknowledgedBy;
-        return by != null && history.endedSoonAfter(by, message.acknowledgedMicros, REPEAT_MICROS_MAX);
     }
 }

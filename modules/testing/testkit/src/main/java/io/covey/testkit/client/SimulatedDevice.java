@@ -117,7 +117,7 @@ final class SimulatedDevice extends SimulatedReceiver {
     protected void packet(ControlPacket packet) {
         pubAcks += packet instanceof PubAck ? 1 : 0;
         if (packet instanceof PubAck ack && !ack.reason().isError()) {
-            history.acknowledged(ack.packetId() == ECHO_ID ? echo() : state(), peer());
+            history.acknowledged(ack.packetId() == ECHO_ID ? echo() : state());
             stateAcknowledged |= ack.packetId() == STATE_ID;
             if (ack.packetId() == ECHO_ID) {
                 expectEcho();

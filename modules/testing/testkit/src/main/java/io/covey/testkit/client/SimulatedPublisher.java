@@ -160,7 +160,7 @@ final class SimulatedPublisher extends SimulatedClient {
 
     private void acknowledged(Pending message) {
         if (!message.deletes) {
-            history.acknowledged(message.key, peer());
+            history.acknowledged(message.key);
         }
         if (style.retains()) {
             history.retained().acknowledged(message.key);

@@ -115,7 +115,7 @@ class SharedGroupCheckerTest {
     private PublishKey publish(int number, boolean expires) {
         PublishKey key = new PublishKey("device", "state", number);
         history.sent(key, QoS.AT_LEAST_ONCE, expires, false);
-        history.acknowledged(key, node);
+        history.acknowledged(key);
         events.step(events.nowMicros() + 1_000);
         return key;
     }

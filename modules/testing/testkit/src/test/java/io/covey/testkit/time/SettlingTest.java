@@ -62,7 +62,7 @@ class SettlingTest {
     }
 
     private void acknowledgeAfter(long micros) {
-        events.after(micros, () -> history.acknowledged(KEY, new SimulatedProcess(0, 1)));
+        events.after(micros, () -> history.acknowledged(KEY));
     }
 
     private boolean settle() {
