@@ -50,7 +50,7 @@ public final class DelayedPublisher {
         this.context = context;
         this.limits = limits;
         this.admission = admission;
-        this.unauthorized = new PendingAuthorizations(context.loop(), context.status(), blocked -> {});
+        this.unauthorized = new PendingAuthorizations(context.loop(), context.status());
     }
 
     /** Publishes a message behind its client's earlier ones. {@code done} runs when no receiver needs a retry. */

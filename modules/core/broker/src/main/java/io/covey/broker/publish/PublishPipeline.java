@@ -13,6 +13,7 @@ import io.covey.broker.spi.ClientConnection;
 import io.covey.broker.spi.ClientName;
 import io.covey.broker.spi.Tracer;
 import io.covey.broker.waiting.ConnectionBarriers;
+import io.covey.broker.waiting.OrderingBarrier;
 import io.covey.broker.waiting.PendingWills;
 import io.covey.broker.waiting.PublishWait;
 import io.covey.broker.waiting.WaitingPublish;
@@ -242,17 +243,22 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
 
     // The steps that later packets wait for. A returned callback must not run from within a call of the connection.
 
-    /** Holds back later publishes until the returned callback runs, for at most this long [per-client ordering]. */
+    /** Holds back later publishes until the returned callback runs [per-client ordering]. */
+    public Runnable holdBack(PublishWait reason) {
+        return holdBack(reason, OrderingBarrier.NO_TIMEOUT);
+    }
+
+    /** Like {@link #holdBack(PublishWait)}, but for at most this long. */
     public Runnable holdBack(PublishWait reason, int millisMax) {
         return barriers().holdPublishes(reason, millisMax);
     }
 
-    /** Like {@link #holdBack}, but only for publishes on subscribed topics, and for requests with the same filter. */
-    public Runnable holdBackForRetained(int millisMax, Predicate<String> subscribed) {
-        return barriers().holdForRetained(millisMax, subscribed);
+    /** Like {@link #holdBack(PublishWait)}, but only for publishes on subscribed topics, and for requests with the same filter. */
+    public Runnable holdBackForRetained(Predicate<String> subscribed) {
+        return barriers().holdForRetained(subscribed);
     }
 
-    /** Like {@link #holdBack}, but also holds back SUBSCRIBEs and UNSUBSCRIBEs. */
+    /** Like {@link #holdBack(PublishWait)}, but also holds back SUBSCRIBEs and UNSUBSCRIBEs. */
     public Runnable holdBackAll() {
         Runnable step = barriers().holdAll();
         requests++;

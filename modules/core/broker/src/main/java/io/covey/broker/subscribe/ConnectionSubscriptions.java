@@ -28,7 +28,7 @@ public final class ConnectionSubscriptions {
     private static final int MATCHED_FILTERS_MAX = 1_024;
 
     private final SubscribingClient connection;
-    private final EventLoop loop;
+    final EventLoop loop;
     private final ShardSubscriptions table;
     private final SubscribeFlows factory;
     private final SharedMemberships memberships;
@@ -103,10 +103,7 @@ public final class ConnectionSubscriptions {
     /** Removes a SUBSCRIBE that is complete, including its retained messages. */
     void done(SubscribeFlow flow) {
         flow.releaseMemory();
-        flow.barrier.release(loop);
-        if (held != null && held.awaited.remove(flow) && held.awaited.isEmpty()) {
-            releaseHeld();
-        }
+        letOvertake(flow);
         if (!flows.isEmpty() && flows.remove(flow) && flows.isEmpty()) {
             flows = List.of();
         }
@@ -114,6 +111,15 @@ public final class ConnectionSubscriptions {
         if (flows.isEmpty() && copies != null) {
             copies.settled();
             copies = copies.isEmpty() ? null : copies;
+        }
+    }
+
+    /** Releases the publishes and live messages that wait for the retained messages of a SUBSCRIBE. */
+    void letOvertake(SubscribeFlow flow) {
+        flow.letOvertake();
+        flow.barrier.release();
+        if (held != null && held.awaited.remove(flow) && held.awaited.isEmpty()) {
+            releaseHeld();
         }
     }
 
@@ -132,7 +138,7 @@ public final class ConnectionSubscriptions {
         if (connection.persistent()) {
             Command unsubscribe = new Command.Unsubscribe(
                     connection.clientId(), connection.session().epoch(), filters);
-            Runnable active = pipeline.holdBack(PublishWait.SUBSCRIPTION_STORE, OrderingBarrier.BUCKETS_MILLIS_MAX);
+            Runnable active = pipeline.holdBack(PublishWait.SUBSCRIPTION_STORE);
             connection.session().lane().submit(unsubscribe, true, result -> {
                 if (result instanceof Result.SubscriptionsChanged changed) {
                     filters.forEach(filter -> table.remove(connection, filter));
@@ -204,7 +210,7 @@ public final class ConnectionSubscriptions {
             SubscribeFlow flow = flows.get(i);
             if ((held == null || !held.awaited.contains(flow))
                     && flow.precedes(delivery.message().topic())) {
-                held = held == null ? new HeldLiveMessages(loop, this::releaseHeld) : held;
+                held = held == null ? new HeldLiveMessages() : held;
                 held.awaited.add(flow);
             }
         }
@@ -323,7 +329,7 @@ public final class ConnectionSubscriptions {
         flows.forEach(SubscribeFlow::releaseMemory);
         table.removeAll(connection);
         table.announceRoutes(null);
-        flows.forEach(flow -> flow.barrier.release(loop));
+        flows.forEach(flow -> flow.barrier.release());
         flows = List.of();
         newer = null;
         if (copies != null) {

@@ -1,6 +1,5 @@
 package io.covey.broker.subscribe;
 
-import io.covey.control.EventLoop;
 import io.covey.protocol.Delivery;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -20,20 +19,9 @@ final class HeldLiveMessages {
     final List<SubscribeFlow> awaited = new ArrayList<>(1);
 
     private final List<Delivery> deliveries = new ArrayList<>();
-    private final EventLoop.Cancellable searchTimer;
-    private final EventLoop.Cancellable sendTimer;
+
     private final Set<String> topics = new HashSet<>();
     private long bytes;
-
-    /** @param timedOut runs after the timeouts of {@link RetainedBarrier}, unless {@link #release} is called first */
-    HeldLiveMessages(EventLoop loop, Runnable timedOut) {
-        searchTimer = loop.schedule(1_000L * RetainedBarrier.SEARCH_MILLIS_MAX, () -> {
-            if (awaited.stream().noneMatch(flow -> flow.barrier.hasFound())) {
-                timedOut.run();
-            }
-        });
-        sendTimer = loop.schedule(1_000L * RetainedBarrier.SEND_MILLIS_MAX, timedOut);
-    }
 
     /** Adds a message. Returns false if no further one fits. */
     boolean add(Delivery delivery) {
@@ -49,8 +37,7 @@ final class HeldLiveMessages {
 
     /** Passes on all messages, in order. */
     void release(Consumer<Delivery> receiver) {
-        searchTimer.cancel();
-        sendTimer.cancel();
+
         deliveries.forEach(receiver);
     }
 }

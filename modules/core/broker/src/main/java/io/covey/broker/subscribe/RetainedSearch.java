@@ -44,7 +44,7 @@ final class RetainedSearch {
     private final RetainedReads retainedReads;
     private final SystemTopics systemTopics;
     private final SubscribingClient connection;
-    private final RetainedBarrier barrier;
+
     private final Runnable chunkRead;
 
     /** Subscriptions that want retained messages. Those before {@code planned} have been or are being read. */
@@ -122,13 +122,12 @@ final class RetainedSearch {
             RetainedReads retainedReads,
             SystemTopics systemTopics,
             SubscribingClient connection,
-            RetainedBarrier barrier,
             Runnable chunkRead) {
         this.limits = limits;
         this.retainedReads = retainedReads;
         this.systemTopics = systemTopics;
         this.connection = connection;
-        this.barrier = barrier;
+
         this.chunkRead = chunkRead;
     }
 
@@ -228,9 +227,7 @@ final class RetainedSearch {
                 add(new FoundMessage(messages.get(i), read.subscription));
             }
         }
-        if (!found.isEmpty() && connection.session().isOpen()) {
-            barrier.found();
-        }
+
         if (page.more()) {
             continued.addFirst(new RetainedRead(read.subscription, read.partition, page.after()));
         }

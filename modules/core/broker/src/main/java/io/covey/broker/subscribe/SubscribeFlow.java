@@ -9,7 +9,6 @@ import io.covey.broker.runtime.ShardLimits;
 import io.covey.broker.shared.SharedMemberships;
 import io.covey.broker.spi.NodeSettings;
 import io.covey.broker.subscribe.RetainedSearch.FoundMessage;
-import io.covey.broker.waiting.OrderingBarrier;
 import io.covey.broker.waiting.PublishWait;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
@@ -104,8 +103,8 @@ final class SubscribeFlow {
         this.memberships = memberships;
         this.connection = connection;
         this.pipeline = pipeline;
-        this.barrier = new RetainedBarrier(pipeline, owner);
-        this.search = new RetainedSearch(limits, retainedReads, systemTopics, connection, barrier, this::answer);
+        this.barrier = new RetainedBarrier(owner.loop, pipeline, owner, () -> owner.letOvertake(this));
+        this.search = new RetainedSearch(limits, retainedReads, systemTopics, connection, this::answer);
         this.arrivalsBefore = owner.arrivals();
         this.packetId = packetId;
         this.requested = subscriptions;
@@ -180,7 +179,7 @@ final class SubscribeFlow {
             joinGroups(); // a disconnected client joins when it reconnects
         }
         if (connection.persistent()) {
-            active = pipeline.holdBack(PublishWait.SUBSCRIPTION_STORE, OrderingBarrier.BUCKETS_MILLIS_MAX);
+            active = pipeline.holdBack(PublishWait.SUBSCRIPTION_STORE);
             connection
                     .session()
                     .lane()
@@ -195,7 +194,7 @@ final class SubscribeFlow {
                 existed.add(table.add(connection, subscription));
             }
             search.plan(subscriptions, existed);
-            active = pipeline.holdBack(PublishWait.ROUTES, OrderingBarrier.ROUTES_MILLIS_MAX);
+            active = pipeline.holdBack(PublishWait.ROUTES);
             table.announceRoutes(this::routesLive);
         }
     }
@@ -214,7 +213,7 @@ final class SubscribeFlow {
     private void stored(Result result) {
         Runnable atBucket = active;
         if (result instanceof Result.SubscriptionsChanged) {
-            active = pipeline.holdBack(PublishWait.ROUTES, OrderingBarrier.ROUTES_MILLIS_MAX);
+            active = pipeline.holdBack(PublishWait.ROUTES);
         }
         atBucket.run();
         if (!connection.session().isOpen()) {
@@ -396,6 +395,11 @@ final class SubscribeFlow {
             owner.done(this);
             return;
         }
+        sendFound();
+        barrier.setWaitsForClient(!search.isReading() && !enqueuing);
+    }
+
+    private void sendFound() {
         while (search.size() > 0 && connection.session().isOpen()) {
             FoundMessage next = search.first();
             if (connection.persistent() && next.qos() != QoS.AT_MOST_ONCE) {

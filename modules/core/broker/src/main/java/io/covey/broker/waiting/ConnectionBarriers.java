@@ -24,11 +24,8 @@ public final class ConnectionBarriers {
     /** Null unless retained messages are being sent for a SUBSCRIBE. */
     private @Nullable RetainedOrder retained;
 
-    /** Whether a step also holds back all SUBSCRIBEs and UNSUBSCRIBEs, even after its timeout. */
+    /** Whether a step also holds back all SUBSCRIBEs and UNSUBSCRIBEs. */
     private boolean holdsRequests;
-
-    /** Whether wills of the client's earlier connections are still being published, even after their timeout. */
-    private boolean followsWills;
 
     /** @param lifted runs when queued packets may be able to continue */
     public ConnectionBarriers(
@@ -52,7 +49,7 @@ public final class ConnectionBarriers {
     }
 
     /** Like {@link #holdPublishes}, but only for subscribed topics, and also for requests with the same filter. */
-    public Runnable holdForRetained(int millisMax, Predicate<String> subscribed) {
+    public Runnable holdForRetained(Predicate<String> subscribed) {
         if (retained == null) {
             OrderingBarrier barrier = new OrderingBarrier(clock, wheel, () -> {
                 retained = null;
@@ -60,38 +57,22 @@ public final class ConnectionBarriers {
             });
             retained = new RetainedOrder(barrier, subscribed);
         }
-        return retained.barrier.begin(PublishWait.RETAINED_READ, millisMax);
+        return retained.barrier.begin(PublishWait.RETAINED_READ, OrderingBarrier.NO_TIMEOUT);
     }
 
     /** Like {@link #holdPublishes}, but also for SUBSCRIBEs and UNSUBSCRIBEs. */
     public Runnable holdAll() {
-        Runnable step = holdPublishes(PublishWait.RETAINED_READ, OrderingBarrier.BUCKETS_MILLIS_MAX);
+        Runnable step = holdPublishes(PublishWait.RETAINED_READ, OrderingBarrier.NO_TIMEOUT);
         holdsRequests = true;
         return () -> {
             holdsRequests = false;
-            complete(step);
+            step.run();
         };
     }
 
-    /**
-     * Holds back publishes until the client's pending wills are published. After the timeout, a publish waits only for
-     * a will of its own topic that is not dispatched yet [message ordering].
-     */
+    /** Holds back publishes until the client's pending wills are published. */
     public void holdForWills() {
-        followsWills = true;
-        Runnable step = holdPublishes(PublishWait.WILL, OrderingBarrier.WILLS_MILLIS_MAX);
-        wills.precede(session.clientId(), () -> {
-            followsWills = false;
-            complete(step);
-        });
-    }
-
-    private void complete(Runnable step) {
-        if (steps == null) {
-            lifted.run(); // the step has timed out
-        } else {
-            step.run();
-        }
+        wills.precede(session.clientId(), holdPublishes(PublishWait.WILL, OrderingBarrier.NO_TIMEOUT));
     }
 
     /** Returns what the first queued publish waits for, or null. */
@@ -99,10 +80,7 @@ public final class ConnectionBarriers {
         if (steps != null) {
             return steps.await();
         }
-        if (retained != null && retained.blocksPublish(packet, topic)) {
-            return PublishWait.RETAINED_READ;
-        }
-        return followsWills && wills.blocks(session, topic) ? PublishWait.WILL : null;
+        return retained != null && retained.blocksPublish(packet, topic) ? PublishWait.RETAINED_READ : null;
     }
 
     /**
@@ -121,6 +99,6 @@ public final class ConnectionBarriers {
 
     /** Returns whether no step is left. */
     public boolean isEmpty() {
-        return steps == null && retained == null && !holdsRequests && !followsWills;
+        return steps == null && retained == null && !holdsRequests;
     }
 }

@@ -1,6 +1,5 @@
 package io.covey.broker.waiting;
 
-import io.covey.broker.registry.SessionHandle;
 import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.runtime.TimerWheel;
 import java.util.ArrayList;
@@ -8,22 +7,12 @@ import java.util.List;
 
 /**
  * Holds back a client's publishes until the effects of its earlier packets are complete: the wills of its previous
- * connections are published, and its subscriptions are stored and propagated. Each wait has a timeout, so that a
- * stalled node cannot block publishers on other nodes. Confined to the shard's event loop.
+ * connections are published, and its subscriptions are stored and propagated. Only that client waits, and for as
+ * long as a step takes. Confined to the shard's event loop.
  */
 public final class OrderingBarrier {
-    /** The timeout for a bucket operation, equal to the timeout for opening a session. */
-    public static final int BUCKETS_MILLIS_MAX = SessionHandle.OPEN_MILLIS_MAX;
-
-    /** The timeout for propagating a new subscription to all nodes. Responsive nodes take a few milliseconds. */
-    public static final int ROUTES_MILLIS_MAX = 1_000;
-
-    /**
-     * The timeout for publishing a will. After it, {@code WillQueues}, lanes and channels keep the order on the will's
-     * topic; the wait is for messages of another QoS, which take other paths. The buckets of a failed node are
-     * available again after two to three seconds.
-     */
-    public static final int WILLS_MILLIS_MAX = 5_000;
+    /** The timeout of a step that must not be overtaken. */
+    public static final int NO_TIMEOUT = -1;
 
     /**
      * The timeout for propagating the session's new location. Its bucket already knows it, so this only affects QoS 0.
@@ -72,11 +61,11 @@ public final class OrderingBarrier {
     /**
      * Adds a step.
      *
-     * @param millisMax the longest that later publishes wait for it
+     * @param millisMax the longest that later publishes wait for it, or {@link #NO_TIMEOUT}
      * @return the callback that completes the step. It must not run from within a call of the connection
      */
     Runnable begin(PublishWait reason, int millisMax) {
-        Step step = new Step(reason, clock.lastMillis() + millisMax);
+        Step step = new Step(reason, millisMax == NO_TIMEOUT ? Long.MAX_VALUE : clock.lastMillis() + millisMax);
         steps.add(step);
         return step;
     }
@@ -93,7 +82,9 @@ public final class OrderingBarrier {
         for (int i = 0; i < steps.size(); i++) {
             lastMillis = Math.max(lastMillis, steps.get(i).untilMillis);
         }
-        wheel.atLatest(timer, lastMillis);
+        if (lastMillis != Long.MAX_VALUE) {
+            wheel.atLatest(timer, lastMillis);
+        }
         return steps.get(0).reason;
     }
 

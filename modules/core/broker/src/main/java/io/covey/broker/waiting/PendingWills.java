@@ -1,7 +1,5 @@
 package io.covey.broker.waiting;
 
-import io.covey.broker.registry.SessionHandle;
-
 /** The wills of a client's earlier connections, which its publishes must not overtake [per-client ordering]. */
 public interface PendingWills {
     /** Returns whether wills of the client's earlier connections are still pending. */
@@ -9,7 +7,4 @@ public interface PendingWills {
 
     /** Runs {@code next} when the client's pending wills are published. There must be at least one. */
     void precede(String clientId, Runnable next);
-
-    /** Returns whether a will of the client is queued for this topic. If so, settles the connection later. */
-    boolean blocks(SessionHandle connection, String topic);
 }

@@ -21,7 +21,6 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.model.Will;
 import io.covey.protocol.Identity;
 import io.covey.routing.ShardAddress;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One FIFO queue per client of the wills that this shard has started to publish but not yet dispatched to lanes and
- * channels. Lanes and channels keep the order from there on, so only a will in these queues can be overtaken
- * [message ordering]. Bounded by the outboxes. Confined to the shard's event loop.
+ * channels. Lanes and channels keep the order from there on [message ordering]. Bounded by the outboxes. Confined to
+ * the shard's event loop.
  *
  * <p>A delayed will waits for a lookup of its client: if the client has reconnected at another shard, that shard
  * publishes the will instead.
@@ -76,7 +75,7 @@ public final class WillQueues implements PendingWills {
         this.lanes = lanes;
         this.registry = registry;
         this.wills = wills;
-        this.unauthorized = new PendingAuthorizations(context.loop(), context.status(), this::unblock);
+        this.unauthorized = new PendingAuthorizations(context.loop(), context.status());
     }
 
     private static String subjectOf(OutboxEffect.PublishWill will) {
@@ -108,31 +107,6 @@ public final class WillQueues implements PendingWills {
         }
     }
 
-    @Override
-    public boolean blocks(SessionHandle connection, String topic) {
-        ClientQueue queue = queues.get(connection.clientId());
-        if (queue == null
-                || queue.queued().noneMatch(will -> will.message.topic().equals(topic))) {
-            return unauthorized.blocks(connection, topic);
-        }
-        if (!queue.blocked.contains(connection)) {
-            queue.blocked.add(connection);
-        }
-        return true;
-    }
-
-    private void unblock(List<SessionHandle> blocked) {
-        for (SessionHandle connection : blocked) {
-            context.loop().atEndOfTurn(() -> {
-                if (context.status().mayServe()) {
-                    context.nowMillis();
-                    connection.settle();
-                }
-            });
-        }
-        blocked.clear();
-    }
-
     /** Drops all queued wills, because the incarnation is over. They stay in their outboxes. */
     void close() {
         queues.clear();
@@ -156,9 +130,6 @@ public final class WillQueues implements PendingWills {
 
         /** The wills that are not complete, by outbox number. */
         private final Map<Long, DueWill> due = new HashMap<>(2);
-
-        /** Connections with a publish that waits for one of these wills. */
-        private final List<SessionHandle> blocked = new ArrayList<>(0);
 
         private boolean lookupPending;
 
@@ -238,7 +209,6 @@ public final class WillQueues implements PendingWills {
         private void leave() {
             queues.remove(clientId, this);
             removeQueued().forEach(will -> willOf(will).left.run());
-            unblock(blocked);
         }
 
         private DueWill willOf(Publication publication) {
@@ -248,7 +218,6 @@ public final class WillQueues implements PendingWills {
         @Override
         public void dispatched(Publication will, @Nullable BackPressureSource congested) {
             closeIfEmpty();
-            unblock(blocked);
         }
 
         @Override

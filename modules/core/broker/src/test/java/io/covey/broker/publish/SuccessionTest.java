@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.covey.broker.TestClient;
 import io.covey.broker.TestClient.Got;
 import io.covey.broker.TestCluster;
-import io.covey.broker.waiting.OrderingBarrier;
 import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
 import io.covey.protocol.ProtocolVersion;
@@ -28,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a client does later takes effect later, however few waits it makes between packets and wherever its connections were. */
 class SuccessionTest {
@@ -216,37 +216,23 @@ class SuccessionTest {
         assertThat(client.pubAcks()).containsExactly(77);
     }
 
-    @Test
-    void aNodeThatStandsStillHoldsPublishesBehindASubscribeUpForAMomentOnly() {
+    @ParameterizedTest
+    @ValueSource(longs = {0, 600})
+    void aPublishWaitsForItsSubscribeHoweverLongANodeStalls(long expirySeconds) {
         cluster.shardsLiveAfterMicros = 12_000_000;
         TestClient client = node.client();
 
         client.packets(
-                connect("c", 0, null),
+                connect("c", expirySeconds, null),
                 subscribe("answer", QoS.AT_LEAST_ONCE),
                 publish("device/request", "?", QoS.AT_LEAST_ONCE, false));
-        pass(OrderingBarrier.ROUTES_MILLIS_MAX + 100);
+        persistentWatcher.publish("device/other", "unaffected", QoS.AT_LEAST_ONCE);
+        pass(11_000);
+        assertThat(transientWatcher.payloads()).containsExactly("unaffected");
 
-        assertThat(transientWatcher.payloads()).containsExactly("?");
-        assertThat(client.subAck()).isNull();
-        pass(12_000);
-        assertThat(client.subAck()).isNotNull();
-    }
-
-    @Test
-    void aPersistentSessionWaitsForRoutesNoLongerThanATransientOne() {
-        cluster.shardsLiveAfterMicros = 12_000_000;
-        TestClient client = node.client();
-
-        client.packets(
-                connect("c", 600, null),
-                subscribe("answer", QoS.AT_LEAST_ONCE),
-                publish("device/request", "?", QoS.AT_LEAST_ONCE, false));
-        pass(OrderingBarrier.ROUTES_MILLIS_MAX - 100);
-        assertThat(transientWatcher.payloads()).isEmpty();
-        pass(200);
-
-        assertThat(transientWatcher.payloads()).containsExactly("?");
+        pass(2_000);
+        assertThat(transientWatcher.payloads()).containsExactly("unaffected", "?");
+        assertThat(client.closed).isFalse();
     }
 
     @ParameterizedTest

@@ -2,8 +2,10 @@ package io.covey.broker.subscribe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.broker.TestBuckets;
 import io.covey.broker.TestClient;
 import io.covey.broker.TestCluster;
+import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
 import io.covey.protocol.packet.Publish;
@@ -94,6 +96,23 @@ class RetainedBarrierTest {
         }
 
         assertThat(reader.payloads().subList(0, 500)).containsOnly("stored");
+    }
+
+    @Test
+    void aStalledPartitionLetsNothingOvertakeTheRetainedMessages() {
+        retain(50);
+        TestClient reader = node.client(0).connect("reader", true, 0);
+        cluster.buckets.inject(MaintenanceCommand.FindRetained.class, TestBuckets.Fault.ANSWER_HELD);
+        subscribeAndPublishMarker(reader, QoS.AT_LEAST_ONCE);
+        cluster.time.pass(100);
+        other.publish("state/busy", "live", QoS.AT_LEAST_ONCE);
+        cluster.time.pass(15_000);
+
+        cluster.buckets.script = submission -> TestBuckets.Fault.NONE;
+        cluster.buckets.release();
+        cluster.time.pass(100);
+
+        assertThat(reader.payloads()).hasSize(52).endsWith("live", "marker");
     }
 
     @Test

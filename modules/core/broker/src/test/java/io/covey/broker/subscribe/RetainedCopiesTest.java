@@ -273,9 +273,11 @@ class RetainedCopiesTest {
         client.unsubscribe("a/b");
         assertThat(client.payloads()).containsExactly(values[values.length - 1]);
 
-        cluster.shardsLiveAfterMicros = 3_000L * RetainedBarrier.SEARCH_MILLIS_MAX;
+        cluster.shardsLiveAfterMicros = 3_000_000;
         client.subscribe("a/b", QoS.AT_MOST_ONCE);
-        pass(4L * RetainedBarrier.SEARCH_MILLIS_MAX);
+        pass(1_000);
+        client.unsubscribe("other"); // releases the live messages that wait
+        pass(3_000);
         return client;
     }
 }

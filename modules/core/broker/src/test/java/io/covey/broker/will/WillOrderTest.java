@@ -8,7 +8,6 @@ import io.covey.broker.TestCluster;
 import io.covey.broker.link.Channel;
 import io.covey.broker.link.ShardMessage;
 import io.covey.broker.session.SessionOpener;
-import io.covey.broker.waiting.OrderingBarrier;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.model.Partitions;
 import io.covey.protocol.Properties;
@@ -25,14 +24,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** [message ordering] A client's later messages never overtake its will on the same topic, however long the will is delayed. */
+/** [message ordering] A client's later messages never overtake its will, however long the will is delayed. */
 class WillOrderTest {
     private static final String DEVICE = "device";
     private static final String WATCHER = "watcher";
     private static final String STATE = "device/state";
     private static final int DEVICE_PARTITION = Partitions.ofClient(DEVICE, TestCluster.PARTITIONS);
     private static final int STATE_PARTITION = Partitions.ofTopic(STATE, TestCluster.PARTITIONS);
-    private static final int PAST_THE_WAIT_MILLIS = OrderingBarrier.WILLS_MILLIS_MAX + 1_000;
+    private static final int STALL_MILLIS = 6_000;
 
     private final TestCluster cluster = new TestCluster();
     private final TestCluster.TestNode node = cluster.start(1, 2);
@@ -62,7 +61,7 @@ class WillOrderTest {
         pass(20);
         assertThat(second.connAck()).isNotNull();
         int packetId = second.publish(STATE, "online", QoS.AT_LEAST_ONCE);
-        pass(PAST_THE_WAIT_MILLIS);
+        pass(STALL_MILLIS);
 
         assertThat(second.pubAcks()).containsExactly(packetId);
         assertReceived("old", "offline", "online");
@@ -71,19 +70,19 @@ class WillOrderTest {
     }
 
     @Test
-    void aRetainedWillThatCannotBeStoredHoldsBackOnlyItsOwnTopic() {
+    void aRetainedWillThatCannotBeStoredHoldsBackAllTopics() {
         node.client().connect(DEVICE, true, 0, will("offline", true));
         makeUnavailable(STATE_PARTITION);
         TestClient second = node.client().connect(DEVICE, true, 0);
 
         int otherTopic = second.publish("device/temperature", "21", QoS.AT_LEAST_ONCE);
         int sameTopic = second.publish(STATE, "online", QoS.AT_LEAST_ONCE);
-        pass(PAST_THE_WAIT_MILLIS);
-        assertReceived("21");
-        assertThat(second.pubAcks()).containsExactly(otherTopic);
+        pass(STALL_MILLIS);
+        assertReceived();
+        assertThat(second.closed).isFalse();
 
         recover();
-        assertReceived("21", "offline", "online");
+        assertReceived("offline", "21", "online");
         assertThat(second.pubAcks()).containsExactly(otherTopic, sameTopic);
     }
 
@@ -112,7 +111,7 @@ class WillOrderTest {
         }
         TestClient second = node.client().connect(DEVICE, true, 0);
         second.publish("unrelated", "", QoS.AT_LEAST_ONCE);
-        pass(PAST_THE_WAIT_MILLIS);
+        pass(STALL_MILLIS);
 
         cluster.lost = message -> false;
         for (int millis = 0; millis < 3_000 && transientWatcher.payloads().isEmpty(); millis++) {
