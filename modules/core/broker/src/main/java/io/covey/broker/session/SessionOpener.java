@@ -371,7 +371,9 @@ public final class SessionOpener {
                 request.expirySeconds(),
                 request.receiveMaximum(),
                 withSender(request.will()),
-                Command.OpenSession.NO_TICKET,
+                status.hasFormat(FormatVersion.CONFIRMED_CONNECTS) && !output.isInProcess()
+                        ? Command.OpenSession.UNCONFIRMED
+                        : Command.OpenSession.NO_TICKET,
                 output.queueLimits(),
                 owner(),
                 client.takeDetails(),
@@ -430,8 +432,13 @@ public final class SessionOpener {
             refusal = "the session of this client id belongs to another user";
             refuse(ReasonCode.NOT_AUTHORIZED); // [MQTT-3.1.4-2]
         } else if (result instanceof Result.ConnectedElsewhere occupied && connection.wantsSession()) {
-            beginWaiting();
-            ownership.await(client, occupied);
+            if (occupied.shard().equals(self)) {
+                // The loop polls its sockets first, because the close may have arrived during a stall.
+                loop.atEndOfTurn(() -> loop.submit(() -> confirm(occupied.ticket())));
+            } else {
+                beginWaiting();
+                ownership.await(client, occupied);
+            }
         } else if (result instanceof Result.Fenced || result instanceof Result.ConnectedElsewhere) {
             client.overtaken(); // the same client may have connected again elsewhere
         } else if (result instanceof Result.SessionOpened opened) {
@@ -444,6 +451,23 @@ public final class SessionOpener {
             ownership.opened(client, opened);
         } else {
             throw new IllegalStateException("unexpected result for OpenSession: " + result);
+        }
+    }
+
+    /**
+     * Repeats a CONNECT that could harm its session, unless the client has given up. A connection that the client opens
+     * from now on gets a higher ticket, so no clock is needed [per-client ordering].
+     */
+    private void confirm(long ticket) {
+        if (!status.mayServe()) {
+            return;
+        }
+        if (!connection.wantsSession()) {
+            client.overtaken();
+        } else if (output.isClosed() || output.isInputClosed()) {
+            askInTurn(Command.OpenSession.NO_TICKET); // the client's next connection must not fence its last packets
+        } else {
+            askInTurn(ticket);
         }
     }
 

@@ -89,8 +89,8 @@ public sealed interface Command {
      * @param expirySeconds the Session Expiry Interval: 0 deletes the session on disconnect, 0xFFFFFFFF never expires
      *     it
      * @param receiveMaximum how many unacknowledged QoS 1 and 2 messages the client accepts, 1 to 65535
-     * @param ticket {@link #NO_TICKET} on the first attempt, {@link Result.ConnectedElsewhere#ticket} on the retry, or
-     *     {@link #IMMEDIATE}
+     * @param ticket {@link #NO_TICKET} or {@link #UNCONFIRMED} on the first attempt,
+     *     {@link Result.ConnectedElsewhere#ticket} on the retry, or {@link #IMMEDIATE}
      * @param queue the limits of the session's queue
      * @param user the authenticated user to bind the session to, or {@link #ANONYMOUS}. Null disables binding: any
      *     client may open the session, and an existing binding is removed
@@ -123,6 +123,13 @@ public sealed interface Command {
          * formats 1 and 2 are read with this value.
          */
         public static final long IMMEDIATE = -1;
+
+        /**
+         * The ticket value of a first attempt that may arrive late, after its client has given up and connected elsewhere.
+         * If it could harm an offline session, it changes nothing and returns {@link Result.ConnectedElsewhere} with the
+         * sender's own shard. The sender retries with the ticket only if its client still waits.
+         */
+        public static final long UNCONFIRMED = -2;
 
         /** Creates a command without aliases. */
         public OpenSession(
@@ -190,7 +197,7 @@ public sealed interface Command {
         }
 
         public OpenSession {
-            check(ticket >= IMMEDIATE, "ticket");
+            check(ticket >= UNCONFIRMED, "ticket");
             check(expirySeconds >= 0 && expirySeconds <= 0xFFFF_FFFFL, "expirySeconds");
             check(receiveMaximum >= 1 && receiveMaximum <= 65_535, "receiveMaximum");
         }
@@ -229,6 +236,9 @@ public sealed interface Command {
 
         @Override
         public int formatMin() {
+            if (ticket == UNCONFIRMED) {
+                return FormatVersion.CONFIRMED_CONNECTS;
+            }
             return aliases.isEmpty() ? ANY_FORMAT : FormatVersion.OWNERS;
         }
 

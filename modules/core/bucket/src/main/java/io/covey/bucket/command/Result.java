@@ -125,7 +125,7 @@ public sealed interface Result {
 
     /**
      * The result of {@link Command.OpenSession} if the session is connected on another shard. That connection must
-     * close and report its disconnect before the sender retries.
+     * close and report its disconnect before the sender retries. See also {@link Command.OpenSession#UNCONFIRMED}.
      *
      * @param shard the shard that has the connection
      * @param epoch the connection's epoch

@@ -21,6 +21,9 @@ public final class FormatVersion {
     /** A stronger hash of the same password may replace a user's hash. Earlier nodes would disconnect its clients. */
     public static final int REHASHED_PASSWORDS = 15;
 
+    /** A CONNECT that could harm an offline session is applied only after its shard has confirmed it. */
+    public static final int CONFIRMED_CONNECTS = 15;
+
     /** A purge can end at the messages that its preview has counted, and operators can page queues and read delayed payloads. */
     public static final int BOUNDED_PURGES = 15;
 

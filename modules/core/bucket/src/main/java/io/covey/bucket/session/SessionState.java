@@ -148,6 +148,18 @@ public final class SessionState implements EventSubject {
                 && nowMillis < expiresAtMillis();
     }
 
+    /**
+     * Returns whether a CONNECT has a lasting effect even if its connection closes before the CONNACK: it deletes the
+     * session or shortens its expiry, cancels a pending will, or leaves a delayed one.
+     */
+    boolean mayBeHarmedBy(Command.OpenSession open) {
+        Will next = open.will();
+        return open.cleanStart()
+                || open.expirySeconds() < expirySeconds
+                || will != null
+                || (next != null && next.delaySeconds() > 0);
+    }
+
     /** Returns whether the session is offline and holds nothing, so that its owner loses nothing if it is replaced. */
     boolean isVacant() {
         return owner == null

@@ -270,13 +270,20 @@ public final class SessionTable {
     }
 
     /**
-     * Arbitrates a takeover. Returns {@link Result.ConnectedElsewhere} if another shard must close its connection first,
-     * {@link Result.Fenced} if a later CONNECT has won the session, or null if the CONNECT may proceed.
+     * Arbitrates a takeover. Returns {@link Result.ConnectedElsewhere} if another shard must close its connection first
+     * or the sender must confirm the CONNECT, {@link Result.Fenced} if a later CONNECT has won the session, or null if
+     * the CONNECT may proceed.
      */
     private @Nullable Result arbitrateTakeover(SessionState present, Command.OpenSession open) {
         ShardAddress owner = present.owner();
-        if (open.ticket() == Command.OpenSession.NO_TICKET && owner != null && !owner.equals(open.owner())) {
+        boolean unconfirmed = open.ticket() == Command.OpenSession.UNCONFIRMED;
+        if ((unconfirmed || open.ticket() == Command.OpenSession.NO_TICKET)
+                && owner != null
+                && !owner.equals(open.owner())) {
             return new Result.ConnectedElsewhere(owner, present.epoch(), ++lastEpoch);
+        }
+        if (unconfirmed && owner == null && present.mayBeHarmedBy(open)) { // [per-client ordering]
+            return new Result.ConnectedElsewhere(open.owner(), present.epoch(), ++lastEpoch);
         }
         return open.ticket() > Command.OpenSession.NO_TICKET && open.ticket() < present.ticket()
                 ? EmptyResults.FENCED
