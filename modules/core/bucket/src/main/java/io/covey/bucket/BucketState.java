@@ -324,6 +324,8 @@ public final class BucketState {
             case READ_DELAYED -> delayed.read(((MaintenanceCommand.ReadDelayed) command).key());
             case START_MOVE -> moves.start((MaintenanceCommand.StartMove) command);
             case APPEND_MOVED -> moves.append((MaintenanceCommand.AppendMoved) command, nowMillis);
+            case READ_FLOWS -> moves.flowsOf(((MaintenanceCommand.ReadFlows) command).clientId());
+            case CONTINUE_FLOWS -> moves.continueFlows((MaintenanceCommand.ContinueFlows) command);
             case FINISH_MOVE -> moves.finish((MaintenanceCommand.FinishMove) command, nowMillis);
             case FIND_RETAINED -> retained.read((MaintenanceCommand.FindRetained) command, nowMillis);
             case LOAD_SPILLED -> spiller.load((MaintenanceCommand.LoadSpilled) command, nowMillis);

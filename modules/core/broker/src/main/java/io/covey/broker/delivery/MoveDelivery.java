@@ -72,17 +72,23 @@ public final class MoveDelivery {
     }
 
     /**
-     * Returns the entries without their send state, and with the prefix of a tenant that adopts the session. Only messages
-     * in flight keep their Subscription Identifiers, because only an adoption moves them, with the subscriptions.
+     * Returns the entries without their send state. In an adoption, they keep their Packet Identifiers and get the tenant's
+     * prefix. Only messages in flight keep their Subscription Identifiers, because only an adoption moves them, with the
+     * subscriptions.
      */
     private static List<SpilledEntry> forTarget(OutboxEffect.MoveMessages move) {
         List<SpilledEntry> entries = new ArrayList<>();
+        // A Packet Identifier means something only to the client that may have received it.
+        boolean sameClient = Namespace.isScoped(move.to())
+                && Namespace.containing(move.to()).id(move.from()).equals(move.to());
         for (SpilledEntry entry : move.entries()) {
             Message message = Namespace.isScoped(move.from())
                     ? entry.message()
                     : Namespace.containing(move.to()).message(entry.message());
             int[] ids = entries.size() < move.inFlight().size() ? entry.subscriptionIds() : NO_IDS;
-            entries.add(new SpilledEntry(message, ChunkFormat.flagsOf(entry.qos(), entry.retain(), false, 0), ids, 0));
+            int flags =
+                    ChunkFormat.flagsOf(entry.qos(), entry.retain(), false, sameClient ? entry.parkedPacketId() : 0);
+            entries.add(new SpilledEntry(message, flags, ids, 0));
         }
         return entries;
     }

@@ -2,10 +2,12 @@ package io.covey.broker.operator;
 
 import io.covey.broker.lane.Lane;
 import io.covey.broker.lane.Lanes;
+import io.covey.broker.runtime.ShardStatus;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionSelection;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.Utf8;
 import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.TopicFilters;
@@ -20,9 +22,12 @@ import org.jspecify.annotations.Nullable;
  * so an interrupted move can be retried. Confined to the shard's event loop.
  */
 final class SessionAdoption {
+    private static final int PACKET_IDS = 65_535;
+
     private final OperatorChanges changes;
     private final ClientSearch clients;
     private final Lanes lanes;
+    private final ShardStatus status;
     private final String from;
     private final String to;
     private final Namespace tenant;
@@ -33,12 +38,14 @@ final class SessionAdoption {
             OperatorChanges changes,
             ClientSearch clients,
             Lanes lanes,
+            ShardStatus status,
             String clientId,
             Namespace tenant,
             Consumer<String> done) {
         this.changes = changes;
         this.clients = clients;
         this.lanes = lanes;
+        this.status = status;
         this.from = clientId;
         this.to = tenant.id(clientId);
         this.tenant = tenant;
@@ -48,7 +55,7 @@ final class SessionAdoption {
     void begin() {
         describe(from, old -> {
             if (old.subscriptions().stream().map(Subscription::filter).allMatch(this::isMovable)) {
-                create(old);
+                readFlows(old);
             } else {
                 done.accept(
                         "it has a Shared Subscription, or a filter that does not fit into a tenant; unsubscribe it first");
@@ -64,7 +71,23 @@ final class SessionAdoption {
                 && TopicFilters.levels(scoped) <= Command.Subscribe.LEVELS_MAX;
     }
 
-    private void create(Result.SessionDescription old) {
+    private void readFlows(Result.SessionDescription old) {
+        if (!status.hasFormat(FormatVersion.ADOPTED_FLOWS)) {
+            create(old, Result.UnfinishedFlows.NONE);
+            return;
+        }
+        send(from, new MaintenanceCommand.ReadFlows(from), result -> {
+            Result.UnfinishedFlows flows = (Result.UnfinishedFlows) result;
+            if (flows.toSequence() - flows.fromSequence() > PACKET_IDS) {
+                done.accept(
+                        "a message has stayed unacknowledged during 65,535 later ones; let the client finish it first");
+            } else {
+                create(old, flows);
+            }
+        });
+    }
+
+    private void create(Result.SessionDescription old, Result.UnfinishedFlows flows) {
         List<Subscription> scoped = old.subscriptions().stream()
                 .map(each -> new Subscription(
                         tenant.topic(each.filter()),
@@ -87,9 +110,21 @@ final class SessionAdoption {
                         .submit(
                                 new Command.DescribeSession(to),
                                 true,
-                                new Lane.RouteWaiter(described -> {}, () -> move(old)));
+                                new Lane.RouteWaiter(described -> {}, () -> continueFlows(old, flows)));
             }
         });
+    }
+
+    /** Reserves the Packet Identifiers by which the client recognizes a redelivery [exactly once]. */
+    private void continueFlows(Result.SessionDescription old, Result.UnfinishedFlows flows) {
+        if (flows.equals(Result.UnfinishedFlows.NONE)) {
+            move(old);
+        } else {
+            send(
+                    to,
+                    new MaintenanceCommand.ContinueFlows(to, flows.fromSequence(), flows.toSequence()),
+                    result -> move(old));
+        }
     }
 
     /** Moves the messages in flight too. They stay in flight if the client has acknowledged a later one. */

@@ -83,6 +83,7 @@ public final class ResultCodec {
             case SESSION_LIST -> writeSessionList(out, (Result.SessionList) result);
             case TENANT_LETTERS_PURGED -> writeLettersPurged(out, (Result.TenantLettersPurged) result);
             case MOVE_STARTED -> writeMoveStarted(out, (Result.MoveStarted) result);
+            case UNFINISHED_FLOWS -> writeFlows(out, (Result.UnfinishedFlows) result);
             case SESSIONS_DELETED -> writeSessionsDeleted(out, (Result.SessionsDeleted) result);
             case SUBSCRIPTION_LIST -> writeSubscriptionList(out, (Result.SubscriptionList) result);
             case QUEUE_CONTENTS -> writeQueueContents(out, (Result.QueueContents) result);
@@ -165,6 +166,7 @@ public final class ResultCodec {
             case TENANT_LETTERS_PURGED -> new Result.TenantLettersPurged(in.varInt(), in.varInt(), in.varLong());
             case MOVE_STARTED ->
                 new Result.MoveStarted(in.bool(), in.varInt(), in.bool(), in.bool() ? OutboxEntry.read(in) : null);
+            case UNFINISHED_FLOWS -> new Result.UnfinishedFlows(in.varLong(), in.varLong());
             case SESSIONS_DELETED -> new Result.SessionsDeleted(in.varInt(), in.bool());
             case SUBSCRIPTION_LIST -> readSubscriptionList(in);
             case QUEUE_CONTENTS -> readQueueContents(in);
@@ -193,6 +195,10 @@ public final class ResultCodec {
             entry.write(out);
         }
         return out;
+    }
+
+    private static ByteWriter writeFlows(ByteWriter out, Result.UnfinishedFlows flows) {
+        return out.varLong(flows.fromSequence()).varLong(flows.toSequence());
     }
 
     private static ByteWriter writeRanked(ByteWriter out, Result.Ranked ranked) {

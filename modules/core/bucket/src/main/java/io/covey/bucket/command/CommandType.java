@@ -91,6 +91,8 @@ public enum CommandType {
     START_MOVE(122),
     APPEND_MOVED(123),
     FINISH_MOVE(124),
+    READ_FLOWS(58),
+    CONTINUE_FLOWS(59),
     BIND_SESSION(125),
     DELETE_TENANT(118),
     PURGE_OLDEST(140),
@@ -279,6 +281,8 @@ public enum CommandType {
             case PURGE_TENANT_LETTERS -> MaintenanceCommand.PurgeTenantLetters.read(in, tag);
             case START_MOVE -> MaintenanceCommand.StartMove.read(in);
             case APPEND_MOVED -> MaintenanceCommand.AppendMoved.read(in);
+            case READ_FLOWS -> MaintenanceCommand.ReadFlows.read(in);
+            case CONTINUE_FLOWS -> MaintenanceCommand.ContinueFlows.read(in);
             case FINISH_MOVE -> MaintenanceCommand.FinishMove.read(in);
             case BIND_SESSION -> Command.BindSession.read(in);
             case PURGE_OLDEST -> MaintenanceCommand.PurgeOldest.read(in);

@@ -292,6 +292,53 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         }
     }
 
+    /** Reads the sequences that a session's QoS 2 flows use. Requires {@link FormatVersion#ADOPTED_FLOWS}. */
+    record ReadFlows(String clientId) implements MaintenanceCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.READ_FLOWS;
+        }
+
+        @Override
+        public boolean isQuery() {
+            return true;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(clientId);
+        }
+
+        static ReadFlows read(ByteReader in) {
+            return new ReadFlows(in.string());
+        }
+    }
+
+    /**
+     * Makes a prepared session continue the {@link Result.UnfinishedFlows} of another one, whose messages are moved to it
+     * next. Has no effect the second time, or after a connection. Returns the session's flows.
+     */
+    record ContinueFlows(String clientId, long fromSequence, long toSequence) implements MaintenanceCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.CONTINUE_FLOWS;
+        }
+
+        @Override
+        public int formatMin() {
+            return FormatVersion.ADOPTED_FLOWS;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(clientId).varLong(fromSequence).varLong(toSequence);
+        }
+
+        static ContinueFlows read(ByteReader in) {
+            return new ContinueFlows(in.string(), in.varLong(), in.varLong());
+        }
+    }
+
     /**
      * Appends all messages of an {@link OutboxEffect.MoveMessages} to a session's queue, or none. Returns
      * {@link Result.QueuesLoaded} if this or an earlier attempt has appended them, {@link Result.QuotaExceeded} if they

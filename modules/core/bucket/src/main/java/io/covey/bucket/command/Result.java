@@ -718,6 +718,21 @@ public sealed interface Result {
     }
 
     /**
+     * The result of {@link MaintenanceCommand.ReadFlows}: the sequences whose Packet Identifiers the client may still
+     * reserve. The range is empty unless one of them belongs to a QoS 2 message.
+     *
+     * @param toSequence exclusive
+     */
+    record UnfinishedFlows(long fromSequence, long toSequence) implements MaintenanceResult {
+        public static final UnfinishedFlows NONE = new UnfinishedFlows(0, 0);
+
+        @Override
+        public ResultType type() {
+            return ResultType.UNFINISHED_FLOWS;
+        }
+    }
+
+    /**
      * The result of an operator's command that needs messages which are on disk. Nothing has changed. The sender
      * submits a {@link MaintenanceCommand.PinQueue}, and retries.
      */

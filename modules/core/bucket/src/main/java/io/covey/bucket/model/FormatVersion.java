@@ -27,6 +27,9 @@ public final class FormatVersion {
     /** A purge can end at the messages that its preview has counted, and operators can page queues and read delayed payloads. */
     public static final int BOUNDED_PURGES = 15;
 
+    /** A session that moves into a tenant keeps the Packet Identifiers of its unfinished QoS 2 flows. */
+    public static final int ADOPTED_FLOWS = 15;
+
     /** The optional sections of a snapshot have small tags and an end tag. */
     public static final int TAGGED_SECTIONS = 15;
 

@@ -9,6 +9,7 @@ import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.deduplication.DeduplicationTable;
 import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.bucket.outbox.Outbox;
@@ -61,7 +62,9 @@ public final class QueueMoves {
             return new Result.MoveStarted(session != null, messages, unfinished != null, unfinished);
         }
         MovedEntries taken = new MovedEntries(source.queue(), start.max());
-        List<Long> inFlight = start.withInFlight() ? taken.copyInFlight() : List.of();
+        List<Long> inFlight = start.withInFlight()
+                ? taken.copyInFlight(memoryAccount.hasFormat(FormatVersion.ADOPTED_FLOWS))
+                : List.of();
         taken.takeWaiting();
         List<SpilledEntry> entries = taken.entries();
         if (entries.isEmpty()) {
@@ -72,6 +75,21 @@ public final class QueueMoves {
         sessions.pauseForMove(source);
         outbox.addUnlisted(new OutboxEffect.MoveMessages(start.from(), start.to(), entries, inFlight));
         return new Result.MoveStarted(true, messages, false, outbox.findMove(start.from()));
+    }
+
+    public Result flowsOf(String clientId) {
+        SessionState session = sessions.store().peek(clientId);
+        DurableState durable = session == null ? null : session.durable();
+        return durable == null ? Result.UnfinishedFlows.NONE : MovedEntries.flowsOf(durable.queue());
+    }
+
+    public Result continueFlows(MaintenanceCommand.ContinueFlows flows) {
+        DurableState target = findDurable(flows.clientId());
+        if (target != null && target.session().isPrepared()) {
+            MovedEntries.continueFlows(target.queue(), flows.fromSequence(), flows.toSequence());
+            sessions.reschedule(target.session());
+        }
+        return flowsOf(flows.clientId());
     }
 
     public Result append(MaintenanceCommand.AppendMoved append, long nowMillis) {

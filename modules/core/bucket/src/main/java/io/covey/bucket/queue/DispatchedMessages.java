@@ -5,6 +5,7 @@ import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.ListCodec;
 import io.covey.protocol.QoS;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -98,6 +99,29 @@ final class DispatchedMessages {
     /** Marks all entries as possible duplicates. */
     void markSent() {
         dupBelow = Math.max(dupBelow, nextSequence());
+    }
+
+    /** Returns the lowest sequence that is not released. */
+    long oldestSequence() {
+        return stragglers.isEmpty()
+                ? lowestSequence
+                : stragglers.values().iterator().next().sequence;
+    }
+
+    /** Returns whether a dispatched or parked entry may be part of a QoS 2 flow. */
+    boolean hasQos2() {
+        List<QueueEntry> entries = new ArrayList<>();
+        list(0, entries);
+        return (hasParkedQos2 && isResuming()) || entries.stream().anyMatch(entry -> entry.qos() == QoS.EXACTLY_ONCE);
+    }
+
+    /** Starts with these sequences as those of parked QoS 2 entries, unless a sequence has been used or parked. */
+    void parkIfUnused(long fromSequence, long toSequence) {
+        if (nextSequence() == 1 && dupBelow == 1) {
+            lowestSequence = fromSequence;
+            dupBelow = toSequence;
+            hasParkedQos2 = true;
+        }
     }
 
     /** Returns the oldest entry. There must be one. */

@@ -2,7 +2,9 @@ package io.covey.bucket.queue;
 
 import io.covey.bucket.chunk.ChunkFormat;
 import io.covey.bucket.chunk.SpilledEntry;
+import io.covey.bucket.command.Result;
 import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.event.DeliveryOutcome;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -25,12 +27,12 @@ public final class MovedEntries {
     }
 
     /** Copies the dispatched entries that have no PUBREC, and returns their sequences. */
-    public List<Long> copyInFlight() {
+    public List<Long> copyInFlight(boolean withPacketIds) {
         List<Long> sequences = new ArrayList<>();
         queue.dispatched().forEachMessage((entry, sequence) -> {
             if (!entry.received() && !isFull()) {
                 sequences.add(sequence);
-                add(entry);
+                add(entry, withPacketIds ? QueueEntry.packetId(sequence) : 0);
             }
         });
         return sequences;
@@ -44,7 +46,7 @@ public final class MovedEntries {
             QueuedMessage entry = Objects.requireNonNull(backlog.head().at(i));
             if (entry.share() == null) {
                 positions.set(i);
-                add(entry);
+                add(entry, 0);
             }
         }
         backlog.removeFromHead(positions, queue::discard);
@@ -55,14 +57,32 @@ public final class MovedEntries {
         return entries.size() >= max || bytes >= BYTES_MAX;
     }
 
-    private void add(QueuedMessage entry) {
-        int flags = ChunkFormat.flagsOf(entry.qos(), entry.retain(), false, entry.sendState());
+    /** @param packetId with which the entry has been dispatched, or 0. A parked entry has its own */
+    private void add(QueuedMessage entry, int packetId) {
+        int flags = ChunkFormat.flagsOf(entry.qos(), entry.retain(), false, entry.sendState() | packetId);
         entries.add(new SpilledEntry(entry.held().message(), flags, entry.subscriptionIds(), 0));
         bytes += entry.queueBytes();
     }
 
     public List<SpilledEntry> entries() {
         return List.copyOf(entries);
+    }
+
+    /** Returns the sequences whose Packet Identifiers a queue's client may still reserve for QoS 2. */
+    public static Result.UnfinishedFlows flowsOf(DeliveryQueue queue) {
+        DispatchedMessages dispatched = queue.dispatched();
+        return dispatched.hasQos2()
+                ? new Result.UnfinishedFlows(
+                        dispatched.oldestSequence(), Math.max(dispatched.dupBelow(), dispatched.nextSequence()))
+                : Result.UnfinishedFlows.NONE;
+    }
+
+    /**
+     * Makes a queue treat these sequences as parked. A moved entry then gets its Packet Identifier again
+     * [MQTT-4.4.0-1], and a PUBREL frees each of the others.
+     */
+    public static void continueFlows(DeliveryQueue queue, long fromSequence, long toSequence) {
+        queue.dispatched().parkIfUnused(fromSequence, toSequence);
     }
 
     /** Returns the entries of {@link #takeWaiting} to the front of their queue, even if that exceeds its limits. */

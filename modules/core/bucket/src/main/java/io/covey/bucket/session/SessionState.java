@@ -127,7 +127,7 @@ public final class SessionState implements EventSubject {
         client = details;
     }
 
-    boolean isPrepared() {
+    public boolean isPrepared() {
         return prepared;
     }
 

@@ -213,6 +213,8 @@ final class CommandSamples extends Samples<Command> {
         add(new MaintenanceCommand.AppendMoved(
                 "d", List.of(new SpilledEntry(message, 6, new int[] {301}, 0)), DeduplicationId.ofOutbox(3, 303, 302)));
         add(new MaintenanceCommand.FinishMove(301, true));
+        add(new MaintenanceCommand.ReadFlows("c"));
+        add(new MaintenanceCommand.ContinueFlows("d", 301, 302));
         add(new MaintenanceCommand.IndexRetained());
         add(new MaintenanceCommand.TrimTenant("acme", 301, 302));
         add(new MaintenanceCommand.DeleteTenant("acme"));

@@ -125,6 +125,7 @@ final class ResultSamples extends Samples<Result> {
                 "c", "d", List.of(new SpilledEntry(message, 6, new int[] {305}, 0)), List.of(306L));
         add(new Result.MoveStarted(true, 307, false, new OutboxEntry(302, 301, move)));
         add("empty", new Result.MoveStarted(true, 0, false, null));
+        add(new Result.UnfinishedFlows(301, 302));
         for (OutboxEffect effect : List.of(
                 will,
                 move,
