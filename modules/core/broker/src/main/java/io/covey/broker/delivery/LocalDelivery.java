@@ -31,6 +31,7 @@ public final class LocalDelivery {
         /** Whether the message is the broker's own. Slow consumers do not receive those. */
         private boolean own;
 
+        private long willVersion;
         private long nowMillis;
         private int receivers;
 
@@ -40,6 +41,7 @@ public final class LocalDelivery {
             Message delivered = message;
             if (delivered != null
                     && (!own || session.canSendNow())
+                    && (willVersion == 0 || !session.hasReadPast(delivered, willVersion))
                     && !(qos == QoS.AT_MOST_ONCE && session.mayHaveHad(delivered))) {
                 // [MQTT311-3.3.1-9]
                 boolean retain = delivered.retain() && retainAsPublished; // [MQTT-3.3.1-12] [MQTT-3.3.1-13]
@@ -70,13 +72,16 @@ public final class LocalDelivery {
      * Delivers a publish to this shard's transient sessions, and at QoS 0 also to persistent ones.
      *
      * @param origin the deduplication number [exactly once], or null
+     * @param willVersion the version with which a retained will was stored, or 0
      * @return the number of matching connections
      */
-    public int deliver(Message message, String publisher, @Nullable DeduplicationId origin, long nowMillis) {
+    public int deliver(
+            Message message, String publisher, @Nullable DeduplicationId origin, long willVersion, long nowMillis) {
         if (origin != null && recent.isDuplicate(origin)) {
             return 0;
         }
         local.message = message;
+        local.willVersion = willVersion;
         local.nowMillis = nowMillis;
         local.receivers = 0;
         delivering = true;
@@ -107,7 +112,7 @@ public final class LocalDelivery {
     /** Delivers one of the broker's own messages to this shard's connections. */
     void deliverOwn(Message message, long nowMillis) {
         local.own = true;
-        deliver(message, "", null, nowMillis);
+        deliver(message, "", null, 0, nowMillis);
         local.own = false;
     }
 

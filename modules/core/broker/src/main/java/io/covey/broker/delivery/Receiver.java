@@ -20,6 +20,9 @@ public interface Receiver extends Subscriber {
      */
     boolean mayHaveHad(Message message);
 
+    /** Returns whether the client has read this retained will, or a newer value, when it subscribed. */
+    boolean hasReadPast(Message will, long version);
+
     /** Sends a message that is not in the session's queue. */
     void deliver(Delivery delivery, long nowMillis);
 

@@ -26,6 +26,10 @@ public final class NodeMessageCodec {
     /** The format version that this release writes and reads. */
     static final int FORMAT = 2;
 
+    // The flags of a PublishItem.
+    private static final int WITH_SHARE = 1;
+    private static final int WITH_WILL_VERSION = 2;
+
     private NodeMessageCodec() {}
 
     /** Message types. The ordinal is the wire value, so only append to this list. */
@@ -316,9 +320,12 @@ public final class NodeMessageCodec {
         item.message().write(out.string(item.publisher()));
         DeduplicationId.write(item.origin(), out);
         ShardMessage.Publishes.SharedTarget share = item.share();
-        out.bool(share != null);
+        out.u8((share == null ? 0 : WITH_SHARE) | (item.willVersion() == 0 ? 0 : WITH_WILL_VERSION));
         if (share != null) {
             out.string(share.filter()).varInt(share.passes()).u8(0); // reserved
+        }
+        if (item.willVersion() != 0) {
+            out.varLong(item.willVersion());
         }
     }
 
@@ -326,8 +333,10 @@ public final class NodeMessageCodec {
         String publisher = in.string();
         Message message = Message.read(in);
         DeduplicationId origin = DeduplicationId.read(in);
-        ShardMessage.Publishes.SharedTarget share = in.bool() ? readShare(in) : null;
-        return new ShardMessage.Publishes.PublishItem(publisher, message, origin, share);
+        int flags = in.u8();
+        ShardMessage.Publishes.SharedTarget share = (flags & WITH_SHARE) != 0 ? readShare(in) : null;
+        long willVersion = (flags & WITH_WILL_VERSION) != 0 ? in.varLong() : 0;
+        return new ShardMessage.Publishes.PublishItem(publisher, message, origin, share, willVersion);
     }
 
     private static ShardMessage.Publishes.SharedTarget readShare(ByteReader in) {

@@ -34,9 +34,20 @@ public sealed interface ShardMessage extends NodeMessage {
          * @param publisher the publisher's client id, for No Local
          * @param origin the deduplication number of a publish that may also arrive by another path, or null
          * @param share set if the publish is for one member of a Shared Subscription, otherwise null
+         * @param willVersion the version with which a will was stored as a retained message, otherwise 0
          */
         public record PublishItem(
-                String publisher, Message message, @Nullable DeduplicationId origin, @Nullable SharedTarget share) {}
+                String publisher,
+                Message message,
+                @Nullable DeduplicationId origin,
+                @Nullable SharedTarget share,
+                long willVersion) {
+            /** Creates an item without a version. */
+            public PublishItem(
+                    String publisher, Message message, @Nullable DeduplicationId origin, @Nullable SharedTarget share) {
+                this(publisher, message, origin, share, 0);
+            }
+        }
 
         /**
          * The Shared Subscription of which one member on the receiving shard gets the message.

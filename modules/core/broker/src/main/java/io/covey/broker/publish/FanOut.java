@@ -91,7 +91,8 @@ public final class FanOut {
         }
         if (to.own()) {
             publication.matched++;
-            int receivers = local.deliver(publication.message, publication.publisher, publication.origin, nowMillis);
+            int receivers = local.deliver(
+                    publication.message, publication.publisher, publication.origin, publication.willVersion, nowMillis);
             broadcasts.delivered(publication, receivers);
         }
         if (!to.others().isEmpty()) {
@@ -134,7 +135,7 @@ public final class FanOut {
         publication.matched += shards.size();
         publication.channelled = true;
         ShardMessage.Publishes.PublishItem item = new ShardMessage.Publishes.PublishItem(
-                publication.publisher, publication.message, publication.origin, null);
+                publication.publisher, publication.message, publication.origin, null, publication.willVersion);
         BackPressureSource congested = null;
         boolean acknowledged = publication.message.qos() != QoS.AT_MOST_ONCE && publication.owner.acknowledges();
         for (int i = 0; i < shards.size(); i++) {

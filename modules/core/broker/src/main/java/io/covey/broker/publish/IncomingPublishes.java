@@ -64,7 +64,8 @@ public final class IncomingPublishes {
         clock.heardOf(item.message().publishedAtMillis());
         ShardMessage.Publishes.SharedTarget share = item.share();
         if (share == null) {
-            int receivers = local.deliver(item.message(), item.publisher(), item.origin(), clock.lastMillis());
+            int receivers = local.deliver(
+                    item.message(), item.publisher(), item.origin(), item.willVersion(), clock.lastMillis());
             return receivers >= BroadcastThrottle.DIRECT_RECEIVERS_MIN ? receivers : 0;
         }
         shared.arrived(item, share);

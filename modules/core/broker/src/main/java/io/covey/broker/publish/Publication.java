@@ -79,6 +79,8 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
     /** The number by which buckets detect a duplicate; null for a publish that is never resent. */
     @Nullable
     DeduplicationId origin;
+    /** The version with which a will was stored as a retained message, otherwise 0. */
+    long willVersion;
     /** The {@link DeferralFence} of its appends. */
     int fence;
     /** Null unless the topic belongs to a tenant. */
@@ -346,6 +348,9 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
         } else if (result instanceof Result.RetainedStored stored) {
             stage = Stage.READY;
             QuotaReason rejection = stored.refused();
+            if (source == MessageSource.WILL && rejection == null) {
+                willVersion = stored.version();
+            }
             storeAccepted = rejection == null || isRetainedLater(rejection);
             owner.retained(this, storeAccepted ? null : rejection);
         } else {

@@ -33,6 +33,11 @@ public final class RetainedReads {
         /** Receives a page of messages. */
         void page(Result.RetainedPage page);
 
+        /** Like {@link #page(Result.RetainedPage)}, with the {@linkplain Result.RetainedPages#version version}. */
+        default void page(Result.RetainedPage page, long version) {
+            page(page);
+        }
+
         /** Called before the read starts. Returning false cancels it, and {@link #page} is not called. */
         default boolean begins() {
             return true;
@@ -121,17 +126,18 @@ public final class RetainedReads {
                     line.partition,
                     new MaintenanceCommand.FindRetained(
                             reads.stream().map(Read::question).toList()),
-                    result -> answered(line, reads, ((Result.RetainedPages) result).pages()));
+                    result -> answered(line, reads, (Result.RetainedPages) result));
         }
     }
 
-    private void answered(ReadQueue line, List<Read> reads, List<Result.RetainedPage> pages) {
+    private void answered(ReadQueue line, List<Read> reads, Result.RetainedPages result) {
+        List<Result.RetainedPage> pages = result.pages();
         for (int i = reads.size() - 1; i >= pages.size(); i--) {
             line.waiting.addFirst(reads.get(i));
         }
         askAtEndOfTurn(line);
         for (int i = 0; i < pages.size(); i++) {
-            reads.get(i).reader.page(pages.get(i));
+            reads.get(i).reader.page(pages.get(i), result.version());
         }
     }
 }

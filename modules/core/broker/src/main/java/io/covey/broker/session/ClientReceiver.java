@@ -126,6 +126,11 @@ public final class ClientReceiver implements SubscribingClient, GroupMember, Slo
     }
 
     @Override
+    public boolean hasReadPast(Message will, long version) {
+        return subscriptions.hasReadPast(will, version);
+    }
+
+    @Override
     public void deliver(Delivery delivery, long nowMillis) {
         if (session.isOpen()) {
             subscriptions.delivered(delivery.message());

@@ -45,6 +45,9 @@ public final class ConnectionSubscriptions {
     /** Null unless live messages wait for retained ones. */
     private @Nullable HeldLiveMessages held;
 
+    /** The first of a list. It outlives the SUBSCRIBEs, because nothing bounds how late a will is repeated. */
+    private @Nullable ReadVersion readVersions;
+
     /** The time of the last UNSUBSCRIBE that may have left messages waiting for this client. */
     private long unsubscribedMillis = Long.MIN_VALUE;
 
@@ -134,6 +137,7 @@ public final class ConnectionSubscriptions {
 
     private void beginWithout(int packetId, List<String> filters) { // [MQTT-3.10.4-2..3]
         releaseHeld(); // they must not follow the UNSUBACK
+        forgetReadVersions(filters);
         filters.forEach(memberships::leave);
         if (connection.persistent()) {
             Command unsubscribe = new Command.Unsubscribe(
@@ -167,6 +171,7 @@ public final class ConnectionSubscriptions {
 
     /** Removes subscriptions that could not be completed. */
     public void withdraw(List<String> filters) {
+        forgetReadVersions(filters);
         filters.forEach(filter -> {
             memberships.leave(filter);
             table.remove(connection, filter);
@@ -304,6 +309,57 @@ public final class ConnectionSubscriptions {
         }
     }
 
+    long nowMillis() {
+        return factory.nowMillis();
+    }
+
+    /** Records the version at which a new subscription has read a partition. */
+    void read(ReadVersion read) {
+        if (table.subscription(connection, read.filter) != null) {
+            read.next = readVersions;
+            readVersions = read;
+            connection.memory().addSubscriptions(ReadVersion.BYTES);
+        }
+    }
+
+    private void forgetReadVersions(List<String> filters) {
+        Set<String> removed = readVersions == null ? Set.of() : new HashSet<>(filters);
+        ReadVersion each = readVersions;
+        readVersions = null;
+        while (each != null) {
+            ReadVersion next = each.next;
+            if (removed.contains(each.filter)) {
+                connection.memory().addSubscriptions(-ReadVersion.BYTES);
+            } else {
+                each.next = readVersions;
+                readVersions = each;
+            }
+            each = next;
+        }
+    }
+
+    /**
+     * Returns whether every matching subscription is younger than a retained will, and has read it or a newer value. The
+     * will would then make a reconnected device look offline [message ordering].
+     */
+    public boolean hasReadPast(Message will, long version) {
+        if (readVersions == null) {
+            return false;
+        }
+        int partition = factory.partitionOfTopic(will.topic());
+        Set<String> past = new HashSet<>(0);
+        for (ReadVersion each = readVersions; each != null; each = each.next) {
+            if (each.follows(will, partition, version)) {
+                past.add(each.filter);
+            }
+        }
+        return !past.isEmpty()
+                && list().stream()
+                        .map(Subscription::filter)
+                        .filter(filter -> !TopicFilters.isShared(filter) && TopicFilters.matches(filter, will.topic()))
+                        .allMatch(past::contains);
+    }
+
     /** Returns whether the client has already received this retained message. */
     public boolean isDuplicateRetained(Message message) {
         return copies != null && copies.isDuplicateRetained(message);
@@ -332,6 +388,7 @@ public final class ConnectionSubscriptions {
         flows.forEach(flow -> flow.barrier.release());
         flows = List.of();
         newer = null;
+        readVersions = null;
         if (copies != null) {
             copies.close();
             copies = null;

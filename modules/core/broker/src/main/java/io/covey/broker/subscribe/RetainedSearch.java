@@ -45,7 +45,7 @@ final class RetainedSearch {
     private final SystemTopics systemTopics;
     private final SubscribingClient connection;
 
-    private final Runnable chunkRead;
+    private final Listener listener;
 
     /** Subscriptions that want retained messages. Those before {@code planned} have been or are being read. */
     private final List<Subscription> toRead = new ArrayList<>();
@@ -94,9 +94,17 @@ final class RetainedSearch {
             reading--;
             continued.addFirst(this);
             if (reading == 0 && connection.session().isOpen()) {
-                chunkRead.run();
+                listener.chunkRead();
             }
             return false;
+        }
+
+        @Override
+        public void page(Result.RetainedPage page, long version) {
+            if (after.isEmpty() && (page.more() || !page.messages().isEmpty()) && !hasReplaced(subscription)) {
+                listener.firstPageRead(subscription, partition, version);
+            }
+            page(page);
         }
 
         @Override
@@ -116,19 +124,27 @@ final class RetainedSearch {
         }
     }
 
-    /** @param chunkRead runs when a chunk is full or nothing is left, and no read is in flight */
+    /** Follows a search. */
+    interface Listener {
+        /** Receives the version of a partition that may have messages for a new subscription. */
+        void firstPageRead(Subscription subscription, int partition, long version);
+
+        /** Runs when a chunk is full or nothing is left, and no read is in flight. */
+        void chunkRead();
+    }
+
     RetainedSearch(
             ShardLimits limits,
             RetainedReads retainedReads,
             SystemTopics systemTopics,
             SubscribingClient connection,
-            Runnable chunkRead) {
+            Listener listener) {
         this.limits = limits;
         this.retainedReads = retainedReads;
         this.systemTopics = systemTopics;
         this.connection = connection;
 
-        this.chunkRead = chunkRead;
+        this.listener = listener;
     }
 
     /** Selects the subscriptions that get retained messages. */
@@ -190,7 +206,7 @@ final class RetainedSearch {
             retainedReads.read(read.partition, read.subscription.filter(), read.after, read);
         }
         if (reading == 0) {
-            chunkRead.run();
+            listener.chunkRead();
         }
     }
 

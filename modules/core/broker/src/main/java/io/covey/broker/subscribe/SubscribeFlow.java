@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>respond</td><td>SUBACK is sent once. The chunk is delivered at the client's pace, or added to the persistent
  * session's queue. More is read when there is capacity</td></tr></table>
  */
-final class SubscribeFlow {
+final class SubscribeFlow implements RetainedSearch.Listener {
 
     private final ShardSubscriptions table;
     private final Lanes lanes;
@@ -61,6 +61,8 @@ final class SubscribeFlow {
     private int lookups;
     /** The number of live retained messages that had arrived when the SUBSCRIBE began. */
     private final long arrivalsBefore;
+
+    private final long begunMillis;
 
     private boolean answered;
     /** The Shared Subscriptions whose groups have rejected the client, with the reason. */
@@ -104,8 +106,9 @@ final class SubscribeFlow {
         this.connection = connection;
         this.pipeline = pipeline;
         this.barrier = new RetainedBarrier(owner.loop, pipeline, owner, () -> owner.letOvertake(this));
-        this.search = new RetainedSearch(limits, retainedReads, systemTopics, connection, this::answer);
+        this.search = new RetainedSearch(limits, retainedReads, systemTopics, connection, this);
         this.arrivalsBefore = owner.arrivals();
+        this.begunMillis = owner.nowMillis();
         this.packetId = packetId;
         this.requested = subscriptions;
         this.subscriptions = subscriptions;
@@ -246,6 +249,18 @@ final class SubscribeFlow {
             search.read();
             active.run();
         }
+    }
+
+    @Override
+    public void firstPageRead(Subscription subscription, int partition, long version) {
+        if (version != 0) {
+            owner.read(new ReadVersion(subscription.filter(), partition, version, begunMillis));
+        }
+    }
+
+    @Override
+    public void chunkRead() {
+        answer();
     }
 
     /** Returns whether reads of retained messages are in flight. */

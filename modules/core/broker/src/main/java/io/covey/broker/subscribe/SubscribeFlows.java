@@ -66,6 +66,10 @@ public final class SubscribeFlows {
         return clock.notBeforeArrivedMillis();
     }
 
+    int partitionOfTopic(String topic) {
+        return lanes.partitionOfTopic(topic);
+    }
+
     RetainedDeduplicator deduplicator(Receiver connection) {
         return new RetainedDeduplicator(connection, clock, wheel, table);
     }

@@ -201,4 +201,25 @@ class NodeMessageCodecTest {
         }
         assertThat(read).as("some flips change values only, seed " + seed).isBetween(1, 4_999);
     }
+
+    @Test
+    void theVersionOfAWillComesBack() {
+        ShardAddress shard = new ShardAddress(1, 0);
+        ByteWriter out = new ByteWriter(64);
+        NodeMessageCodec.begin(1, out);
+        NodeMessageCodec.write(
+                0,
+                new ShardMessage.Publishes(
+                        shard, 1, List.of(new ShardMessage.Publishes.PublishItem("p", MESSAGE, null, null, 301))),
+                out);
+        List<ShardMessage.Publishes.PublishItem> read = new ArrayList<>();
+
+        NodeMessageCodec.read(
+                new ByteReader(out.toByteArray()),
+                (target, message) -> read.addAll(((ShardMessage.Publishes) message).items()));
+
+        assertThat(read)
+                .extracting(ShardMessage.Publishes.PublishItem::willVersion)
+                .containsExactly(301L);
+    }
 }

@@ -234,6 +234,45 @@ class WillOrderTest {
         assertReceived("offline", "online");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aWillThatIsPublishedAgainDoesNotFollowANewerRetainedMessage(boolean onTheRepeatingShard) {
+        TestCluster.TestNode other = cluster.start(3, 1);
+        TestCluster.TestNode first = cluster.start(4, 1);
+        first.client().connect(DEVICE, true, 0, will("offline", true));
+        transientWatcher.disconnect();
+        cluster.buckets.script =
+                submission -> submission.has(Command.FinishOutbox.class) ? Fault.REQUEST_LOST : Fault.NONE;
+        first.client().connect(DEVICE, true, 0).publish(STATE, "online", QoS.AT_LEAST_ONCE, true);
+        pass(200);
+        TestClient late = (onTheRepeatingShard ? node : other).client().connect("late", true, 0);
+        late.subscribe("device/#", QoS.AT_LEAST_ONCE);
+
+        pass(SessionOpener.MILLIS_MAX);
+        cluster.deliverOutboxes();
+
+        assertThat(cluster.buckets.commands(Command.StoreRetained.class))
+                .filteredOn(store -> store.origin() != null)
+                .hasSize(2);
+        assertThat(late.payloads()).containsExactly("online");
+    }
+
+    @Test
+    void aWillThatIsStoredAfterASubscribeFollowsTheValueThatItReplaces() {
+        TestClient device = node.client(1).connect(DEVICE, true, 0, will("offline", true));
+        device.publish(STATE, "online", QoS.AT_LEAST_ONCE, true);
+        pass(100);
+        cluster.buckets.inject(Command.StoreRetained.class, Fault.REQUEST_LOST);
+        device.breakConnection();
+        pass(100);
+        TestClient late = cluster.start(3, 1).client().connect("late", true, 0);
+        late.subscribe("device/#", QoS.AT_LEAST_ONCE);
+
+        recover();
+
+        assertThat(late.payloads()).containsExactly("online", "offline");
+    }
+
     private static Connect connect(Connect.@Nullable Will will) {
         return new Connect(ProtocolVersion.V5, false, true, 60, Properties.EMPTY, DEVICE, will, null, null);
     }

@@ -110,6 +110,9 @@ public final class ResultCodec {
         if (result instanceof Result.RetainedStored stored && stored.shapesVersion() != 0) {
             return ResultType.STORED_WITH_SHAPES_TAG;
         }
+        if (result instanceof Result.RetainedPages pages && pages.version() != 0) {
+            return ResultType.PAGES_WITH_VERSION_TAG;
+        }
         return result instanceof Result.Reconciled reconciled
                         && !reconciled.waiting().isEmpty()
                 ? ResultType.RECONCILED_WITH_WAITS_TAG
@@ -170,7 +173,10 @@ public final class ResultCodec {
             case SESSIONS_DELETED -> new Result.SessionsDeleted(in.varInt(), in.bool());
             case SUBSCRIPTION_LIST -> readSubscriptionList(in);
             case QUEUE_CONTENTS -> readQueueContents(in);
-            case RETAINED_PAGES -> new Result.RetainedPages(ListCodec.read(in, ResultCodec::readPage));
+            case RETAINED_PAGES ->
+                new Result.RetainedPages(
+                        ListCodec.read(in, ResultCodec::readPage),
+                        tag == ResultType.PAGES_WITH_VERSION_TAG ? in.varLong() : 0);
             case QUEUES_LOADED -> new Result.QueuesLoaded(ListCodec.read(in, ResultCodec::readConsumer));
             case DELAYED_CANCELLED -> new Result.DelayedCancelled(in.varInt());
             case RANKED -> new Result.Ranked(in.varInt(), ListCodec.read(in, RankedCodec::readItem));
@@ -440,7 +446,7 @@ public final class ResultCodec {
 
     private static ByteWriter writeRetainedPages(ByteWriter out, Result.RetainedPages found) {
         ListCodec.write(found.pages(), ResultCodec::writePage, out);
-        return out;
+        return found.version() == 0 ? out : out.varLong(found.version());
     }
 
     private static ByteWriter writeAdminChanges(ByteWriter out, Result.AdminChanges changes) {

@@ -429,8 +429,14 @@ public sealed interface Result {
      *
      * @param pages one page for each read that was served, in order, together about the size of one full page. The
      *     sender must resend the remaining reads
+     * @param version that of the latest {@link RetainedStored} that the pages reflect, or 0 if it is unknown
      */
-    record RetainedPages(List<RetainedPage> pages) implements MaintenanceResult {
+    record RetainedPages(List<RetainedPage> pages, long version) implements MaintenanceResult {
+        /** Creates the result of a bucket before {@code FormatVersion.RETAINED_VERSIONS}. */
+        public RetainedPages(List<RetainedPage> pages) {
+            this(pages, 0);
+        }
+
         @Override
         public ResultType type() {
             return ResultType.RETAINED_PAGES;

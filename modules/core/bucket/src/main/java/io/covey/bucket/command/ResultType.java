@@ -65,6 +65,9 @@ public enum ResultType {
     /** The tag of a {@link #RETAINED_STORED} result whose rejection has deleted the old value. */
     public static final int DELETED_OLD_TAG = 25;
 
+    /** The tag of a {@link #RETAINED_PAGES} that has a version. */
+    public static final int PAGES_WITH_VERSION_TAG = 55;
+
     /** The tag of a {@link #RECONCILED} that lists waiting sessions. */
     public static final int RECONCILED_WITH_WAITS_TAG = 24;
 
@@ -80,6 +83,7 @@ public enum ResultType {
         register(USAGES_WITH_SHARED_TAG, TENANT_USAGES);
         register(STORED_WITH_SHAPES_TAG, RETAINED_STORED);
         register(DELETED_OLD_TAG, RETAINED_STORED);
+        register(PAGES_WITH_VERSION_TAG, RETAINED_PAGES);
         register(RECONCILED_WITH_WAITS_TAG, RECONCILED);
     }
 

@@ -39,6 +39,9 @@ public final class FormatVersion {
     /** An owner can tell a sender that a batch needs no sync. */
     public static final int OPTIONAL_SYNCS = 15;
 
+    /** Retained reads and retained wills carry the version of the retained store. */
+    public static final int RETAINED_VERSIONS = 15;
+
     /** A shard can ask the shards of other nodes to pause the publishers of its slow consumers. */
     public static final int FULL_QUEUES = 15;
 

@@ -13,6 +13,7 @@ import io.covey.bucket.memory.TenantLedger;
 import io.covey.bucket.model.AdminRecords;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.DropReason;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.MemoryShare;
 import io.covey.bucket.model.Partitions;
 import io.covey.bucket.model.QuotaReason;
@@ -211,7 +212,7 @@ public final class RetainedStore {
             }
             pages.add(page(read, nowMillis, budget));
         }
-        return new Result.RetainedPages(pages);
+        return new Result.RetainedPages(pages, memoryAccount.hasFormat(FormatVersion.RETAINED_VERSIONS) ? version : 0);
     }
 
     /** The part of the page budget that one command has used so far. */

@@ -142,6 +142,7 @@ final class ResultSamples extends Samples<Result> {
 
     private void maintenance() {
         add(new Result.RetainedPages(List.of(new Result.RetainedPage(List.of(message), false, "t"))));
+        add("version", new Result.RetainedPages(List.of(), 301));
         add(new Result.RoutesRead(
                 new RoutePage(RoutePage.Kind.LISTING, 301, 302, -303, 304, List.of(new ShardRoute("a", 1)))));
         List<TenantUsage> usages = List.of(new TenantUsage("acme", 302, 303, 304, 305, 306, 307));
