@@ -257,6 +257,7 @@ public final class BucketState {
             case SUBSCRIBE -> connections.subscribe((Command.Subscribe) command, nowMillis);
             case UNSUBSCRIBE -> connections.unsubscribe((Command.Unsubscribe) command, nowMillis);
             case ENQUEUE_RETAINED -> queues.enqueue((Command.EnqueueRetained) command, nowMillis);
+            case FINISH_RETAINED -> connections.finishRetained((Command.FinishRetained) command);
             case FETCH -> queues.fetch((Command.Fetch) command, nowMillis);
             case RECEIVE_QOS2 -> connections.receive((Command.ReceiveQos2) command);
             case RELEASE_QOS2 -> connections.release((Command.ReleaseQos2) command);

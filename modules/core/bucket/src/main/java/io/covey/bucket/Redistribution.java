@@ -115,6 +115,7 @@ public final class Redistribution {
         List<FragmentSection<?>> sections = List.of(
                 SessionRedistribution.splitAudiences(state.sessions(), change, () -> ++lastAudienceId),
                 SessionRedistribution.split(state.sessions(), change),
+                state.sessions().cursors().split(change.after()),
                 state.groups().legacy().split(change),
                 GroupSections.splitHomes(state.groups().current(), change),
                 GroupSections.splitParts(state.groups().current(), change),
@@ -152,6 +153,7 @@ public final class Redistribution {
             QueueDecoder decoder = new QueueDecoder(in, FormatVersion.NEWEST, messages::intern);
             state.sessions().audiences().merge(decoder);
             sessions.addAll(SessionRedistribution.read(state.sessions(), decoder));
+            state.sessions().cursors().read(in);
             state.groups().legacy().merge(decoder);
             GroupSections.read(state.groups().current(), decoder);
             state.retained().readValues(in);

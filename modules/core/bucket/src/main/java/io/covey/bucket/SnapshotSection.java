@@ -67,6 +67,24 @@ enum SnapshotSection {
         void read(BucketState state, ByteReader in) {
             state.index().routes().restoreDigest(in.i64());
         }
+    },
+
+    /** The subscriptions whose retained messages are not all queued yet. */
+    RETAINED_CURSORS {
+        @Override
+        boolean isPresent(BucketState state) {
+            return !state.sessions().cursors().isEmpty();
+        }
+
+        @Override
+        void write(BucketState state, ByteWriter out) {
+            state.sessions().cursors().write(out);
+        }
+
+        @Override
+        void read(BucketState state, ByteReader in) {
+            state.sessions().cursors().read(in);
+        }
     };
 
     private static final int END = 0;

@@ -68,6 +68,9 @@ public final class ClientReceiver implements SubscribingClient, GroupMember, Slo
         if (persistent() && !output.isClosed()) {
             subscriptions.present(opened.subscriptions());
             memberships.present(opened.subscriptions(), opened.shares());
+            if (!opened.cursors().isEmpty()) {
+                subscriptions.resumeRetained(opened.cursors());
+            }
         }
     }
 

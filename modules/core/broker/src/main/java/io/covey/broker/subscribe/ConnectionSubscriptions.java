@@ -16,6 +16,7 @@ import io.covey.routing.Subscription;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +77,17 @@ public final class ConnectionSubscriptions {
         }
     }
 
+    /** Continues the retained messages that earlier connections of the session have not queued. */
+    public void resumeRetained(List<Result.RetainedCursor> cursors) {
+        List<Subscription> subscriptions = cursors.stream()
+                .map(cursor -> table.subscription(connection, cursor.filter()))
+                .filter(Objects::nonNull)
+                .toList();
+        SubscribeFlow flow = factory.create(this, memberships, connection, pipeline, 0, subscriptions);
+        flows = new ArrayList<>(List.of(flow));
+        flow.resume(cursors);
+    }
+
     /** Returns the subscriptions that this shard has for the connection. */
     public List<Subscription> list() {
         return table.subscriptions(connection);
@@ -95,6 +107,11 @@ public final class ConnectionSubscriptions {
     }
 
     private void begin(int packetId, List<Subscription> wanted) {
+        for (SubscribeFlow earlier : flows) { // the search starts again
+            wanted.stream()
+                    .filter(each -> each.retainHandling() == 0)
+                    .forEach(each -> earlier.progress.forget(each.filter()));
+        }
         SubscribeFlow flow = factory.create(this, memberships, connection, pipeline, packetId, wanted);
         if (connection.session().isOpen()) {
             flows = flows.isEmpty() ? new ArrayList<>(1) : flows;
@@ -138,6 +155,7 @@ public final class ConnectionSubscriptions {
     private void beginWithout(int packetId, List<String> filters) { // [MQTT-3.10.4-2..3]
         releaseHeld(); // they must not follow the UNSUBACK
         forgetReadVersions(filters);
+        flows.forEach(flow -> filters.forEach(flow.progress::forget));
         filters.forEach(memberships::leave);
         if (connection.persistent()) {
             Command unsubscribe = new Command.Unsubscribe(

@@ -45,6 +45,7 @@ final class RetainedSearch {
     private final SystemTopics systemTopics;
     private final SubscribingClient connection;
 
+    private final RetainedProgress progress;
     private final Listener listener;
 
     /** Subscriptions that want retained messages. Those before {@code planned} have been or are being read. */
@@ -138,6 +139,7 @@ final class RetainedSearch {
             RetainedReads retainedReads,
             SystemTopics systemTopics,
             SubscribingClient connection,
+            RetainedProgress progress,
             Listener listener) {
         this.limits = limits;
         this.retainedReads = retainedReads;
@@ -145,6 +147,7 @@ final class RetainedSearch {
         this.connection = connection;
 
         this.listener = listener;
+        this.progress = progress;
     }
 
     /** Selects the subscriptions that get retained messages. */
@@ -171,6 +174,12 @@ final class RetainedSearch {
         }
     }
 
+    /** Selects the subscriptions whose search an earlier connection has begun. */
+    void resume(List<Subscription> subscriptions) {
+        toRead.addAll(subscriptions);
+        subscriptions.forEach(each -> replaced.add(each.filter()));
+    }
+
     /** Returns whether a subscription that gets retained messages has replaced one with the same filter. */
     boolean hasReplaced(Subscription subscription) {
         return replaced.contains(subscription.filter());
@@ -192,7 +201,8 @@ final class RetainedSearch {
         }
         int partition = plannedPartitions.nextSetBit(0);
         plannedPartitions.clear(partition);
-        return new RetainedRead(toRead.get(planned - 1), partition, "");
+        Subscription subscription = toRead.get(planned - 1);
+        return new RetainedRead(subscription, partition, progress.after(subscription.filter(), partition));
     }
 
     /** Reads the next chunk. */
@@ -239,8 +249,9 @@ final class RetainedSearch {
         List<Message> messages = page.messages();
         emptyReads = messages.isEmpty() ? emptyReads + 1 : 0;
         for (int i = 0; i < messages.size(); i++) {
-            if (!systemTopics.publishes(messages.get(i).topic())) {
-                add(new FoundMessage(messages.get(i), read.subscription));
+            FoundMessage message = new FoundMessage(messages.get(i), read.subscription);
+            if (!systemTopics.publishes(messages.get(i).topic()) && progress.isOwed(message)) {
+                add(message);
             }
         }
 

@@ -7,7 +7,9 @@ import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.tenant.LocalTenant;
 import io.covey.broker.tenant.ShardTenants;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.MemoryShare;
+import io.covey.bucket.model.SessionKind;
 import io.covey.connection.spi.ConnectionEvent;
 import io.covey.control.EventLoop;
 import io.covey.control.RouteAnnouncer;
@@ -91,6 +93,13 @@ public final class ShardSubscriptions {
             }
         }
         return fitting;
+    }
+
+    /** Returns whether a persistent session records how far its retained messages are queued. Only a client's does. */
+    boolean keepsCursors(SubscribingClient connection) {
+        return connection.persistent()
+                && status.hasFormat(FormatVersion.RETAINED_CURSORS)
+                && SessionKind.of(connection.clientId()) == SessionKind.CLIENT;
     }
 
     void reportRejected(SubscribingClient connection, Subscription subscription) {

@@ -48,6 +48,7 @@ final class SubscribeFlow implements RetainedSearch.Listener {
     private final SubscribingClient connection;
     private final PublishPipeline pipeline;
     final RetainedBarrier barrier;
+    final RetainedProgress progress;
     private final int packetId;
     private final List<Subscription> requested;
 
@@ -106,7 +107,8 @@ final class SubscribeFlow implements RetainedSearch.Listener {
         this.connection = connection;
         this.pipeline = pipeline;
         this.barrier = new RetainedBarrier(owner.loop, pipeline, owner, () -> owner.letOvertake(this));
-        this.search = new RetainedSearch(limits, retainedReads, systemTopics, connection, this);
+        this.progress = new RetainedProgress(lanes, connection);
+        this.search = new RetainedSearch(limits, retainedReads, systemTopics, connection, progress, this);
         this.arrivalsBefore = owner.arrivals();
         this.begunMillis = owner.nowMillis();
         this.packetId = packetId;
@@ -141,6 +143,26 @@ final class SubscribeFlow implements RetainedSearch.Listener {
                 lookedUp(looked);
             });
         }
+    }
+
+    /** Continues the retained messages of an earlier connection's SUBSCRIBEs, without a SUBACK. Nothing waits for them. */
+    void resume(List<Result.RetainedCursor> cursors) {
+        overtaken = true;
+        barrier.release();
+        progress.resume(cursors);
+        search.resume(subscriptions);
+        Lane.RouteWaiter waiter = new Lane.RouteWaiter(
+                result -> {
+                    Result.SessionDescription session = ((Result.SessionDescribed) result).session();
+                    queued = session == null
+                            ? 0
+                            : session.queue().messages() - session.queue().inFlight();
+                },
+                () -> {
+                    answered = true;
+                    deliverDirectly();
+                });
+        connection.session().lane().submit(new Command.DescribeSession(connection.clientId()), true, waiter);
     }
 
     private void lookedUp(Runnable all) {
@@ -183,14 +205,15 @@ final class SubscribeFlow implements RetainedSearch.Listener {
         }
         if (connection.persistent()) {
             active = pipeline.holdBack(PublishWait.SUBSCRIPTION_STORE);
+            boolean withCursors = table.keepsCursors(connection);
             connection
                     .session()
                     .lane()
                     .submit(
                             new Command.Subscribe(
-                                    connection.clientId(), connection.session().epoch(), subscriptions),
+                                    connection.clientId(), connection.session().epoch(), subscriptions, withCursors),
                             true,
-                            new Lane.RouteWaiter(this::stored, this::routesLive));
+                            new Lane.RouteWaiter(result -> stored(result, withCursors), this::routesLive));
         } else {
             List<Boolean> existed = new ArrayList<>(subscriptions.size());
             for (Subscription subscription : subscriptions) {
@@ -213,7 +236,7 @@ final class SubscribeFlow implements RetainedSearch.Listener {
         }
     }
 
-    private void stored(Result result) {
+    private void stored(Result result, boolean withCursors) {
         Runnable atBucket = active;
         if (result instanceof Result.SubscriptionsChanged) {
             active = pipeline.holdBack(PublishWait.ROUTES);
@@ -229,6 +252,9 @@ final class SubscribeFlow implements RetainedSearch.Listener {
             }
             joined.forEach(Runnable::run);
             search.plan(subscriptions, changed.existed());
+            if (withCursors) {
+                progress.begin(subscriptions, changed.existed());
+            }
             table.announceRoutes(this::routesLive);
         } else if (result instanceof Result.QuotaExceeded) {
             subscriptions.forEach(subscription -> memberships.leave(subscription.filter()));
@@ -243,6 +269,7 @@ final class SubscribeFlow implements RetainedSearch.Listener {
     private void routesLive() {
         awaitingRoutes--;
         if (awaitingRoutes == 0) {
+            progress.routesLive(owner.nowMillis());
             if (connection.session().isOpen() && search.hasMoreToRead()) {
                 barrier.searching();
             }
@@ -284,7 +311,7 @@ final class SubscribeFlow implements RetainedSearch.Listener {
 
     /** Returns whether this SUBSCRIBE has one of the filters. */
     boolean hasAny(Set<String> filters) {
-        return requested.stream().anyMatch(each -> filters.contains(each.filter()));
+        return !progress.isResumed() && requested.stream().anyMatch(each -> filters.contains(each.filter()));
     }
 
     boolean hasOneFilter() {
@@ -311,7 +338,7 @@ final class SubscribeFlow implements RetainedSearch.Listener {
                 .lane()
                 .submit(
                         new Command.EnqueueRetained(
-                                connection.clientId(), connection.session().epoch(), items),
+                                connection.clientId(), connection.session().epoch(), items, progress.takeAdvanced()),
                         true,
                         this::deliver);
     }
@@ -319,12 +346,17 @@ final class SubscribeFlow implements RetainedSearch.Listener {
     private List<Command.EnqueueRetained.Item> takeQueued() {
         List<Command.EnqueueRetained.Item> items = new ArrayList<>();
         long bytes = 0;
+        boolean full = false; // a cursor must not pass a message that has to wait
         for (int i = search.size(); i > 0; i--) {
             FoundMessage next = search.take();
-            if (next.qos() == QoS.AT_MOST_ONCE
-                    || !fitsQueue(items.size(), bytes + next.message().sizeBytes())) {
+            boolean direct = next.qos() == QoS.AT_MOST_ONCE;
+            full |= !direct && !fitsQueue(items.size(), bytes + next.message().sizeBytes());
+            if (direct || full) {
                 search.add(next);
-            } else if (isWanted(next)) {
+                continue;
+            }
+            progress.pass(next);
+            if (isWanted(next)) {
                 // unlessOutdated: the queue may hold a newer value that this shard has not seen.
                 items.add(new Command.EnqueueRetained.Item(
                         next.message(), next.qos(), true, next.subscriptionIds(), true)); // [MQTT-3.3.1-8]
@@ -337,8 +369,12 @@ final class SubscribeFlow implements RetainedSearch.Listener {
     }
 
     private boolean isWanted(FoundMessage found) {
-        return owner.wantsRetained(
-                found.message(), found.subscription(), arrivalsBefore, search.hasReplaced(found.subscription()));
+        return progress.isOwed(found)
+                && owner.wantsRetained(
+                        found.message(),
+                        found.subscription(),
+                        arrivalsBefore,
+                        search.hasReplaced(found.subscription()));
     }
 
     /**
@@ -406,7 +442,7 @@ final class SubscribeFlow implements RetainedSearch.Listener {
         if (search.isReading() || enqueuing || !answered) {
             return;
         }
-        if (connection.hasLeft()) {
+        if (connection.hasLeft() || progress.isCancelled()) {
             owner.done(this);
             return;
         }
@@ -433,6 +469,9 @@ final class SubscribeFlow implements RetainedSearch.Listener {
             }
         }
         if (!search.hasMoreToRead()) {
+            if (search.size() == 0) {
+                progress.finish();
+            }
             owner.done(this);
         } else if (queueHasCapacity(queued)) {
             search.read();

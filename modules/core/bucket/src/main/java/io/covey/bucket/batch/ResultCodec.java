@@ -36,6 +36,7 @@ public final class ResultCodec {
     private static final int WITH_PARKED = 2;
     private static final int PREPARED = 4;
     private static final int WITH_USER = 8;
+    private static final int WITH_CURSORS = 16;
 
     private ResultCodec() {}
 
@@ -466,14 +467,22 @@ public final class ResultCodec {
 
     private static ByteWriter writeOpened(ByteWriter out, Result.SessionOpened opened) {
         out.varLong(opened.epoch()).varLong(opened.incarnation());
-        out.u8((opened.sessionPresent() ? SESSION_PRESENT : 0) | (opened.parkedBelow() != 0 ? WITH_PARKED : 0));
+        out.u8((opened.sessionPresent() ? SESSION_PRESENT : 0)
+                | (opened.parkedBelow() != 0 ? WITH_PARKED : 0)
+                | (opened.cursors().isEmpty() ? 0 : WITH_CURSORS));
         ListCodec.write(opened.predecessors(), (writer, predecessor) -> predecessor.write(writer), out);
         ListCodec.write(opened.entries(), ResultCodec::writeEntry, out);
         out.varLong(opened.nextSequence());
         ListCodec.write(opened.received(), ResultCodec::writeReceipt, out);
         ListCodec.write(opened.subscriptions(), (writer, subscription) -> subscription.write(writer), out);
         ListCodec.write(opened.shares(), ResultCodec::writeProgress, out);
-        return opened.parkedBelow() == 0 ? out : out.varLong(opened.parkedBelow());
+        if (opened.parkedBelow() != 0) {
+            out.varLong(opened.parkedBelow());
+        }
+        if (!opened.cursors().isEmpty()) {
+            ListCodec.write(opened.cursors(), Result.RetainedCursor::write, out);
+        }
+        return out;
     }
 
     private static Result readOpened(ByteReader in, int format) {
@@ -490,7 +499,8 @@ public final class ResultCodec {
                 ListCodec.read(in, ResultCodec::readReceipt),
                 ListCodec.read(in, Subscription::read),
                 ListCodec.read(in, ResultCodec::readProgress),
-                (flags & WITH_PARKED) == 0 ? 0 : in.varLong());
+                (flags & WITH_PARKED) == 0 ? 0 : in.varLong(),
+                (flags & WITH_CURSORS) == 0 ? List.of() : ListCodec.read(in, Result.RetainedCursor::read));
     }
 
     private static void writeProgress(ByteWriter out, Result.ShareProgress progress) {

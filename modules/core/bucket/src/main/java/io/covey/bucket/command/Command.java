@@ -443,13 +443,23 @@ public sealed interface Command {
     /** The extension point for {@link DelayedCommand}, which is declared in its own file. */
     non-sealed interface DelayedBase extends Command {}
 
-    /** Adds or replaces subscriptions of a persistent session, including Shared Subscriptions. */
-    record Subscribe(String clientId, long epoch, List<Subscription> subscriptions) implements Command {
+    /**
+     * Adds or replaces subscriptions of a persistent session, including Shared Subscriptions.
+     *
+     * @param withCursors whether to start a {@link Result.RetainedCursor} for each subscription that needs one
+     */
+    record Subscribe(String clientId, long epoch, List<Subscription> subscriptions, boolean withCursors)
+            implements Command {
         /**
          * The maximum number of levels in a Topic Filter. The subscription trie recurses once per level, so more could
          * overflow the stack.
          */
         public static final int LEVELS_MAX = 1024;
+
+        /** Creates a command that starts no cursors. */
+        public Subscribe(String clientId, long epoch, List<Subscription> subscriptions) {
+            this(clientId, epoch, subscriptions, false);
+        }
 
         /** Validates the filters up front, because a bucket must not throw in the middle of a batch. */
         public Subscribe {
@@ -476,7 +486,15 @@ public sealed interface Command {
         }
 
         @Override
+        public int formatMin() {
+            return withCursors ? FormatVersion.RETAINED_CURSORS : ANY_FORMAT;
+        }
+
+        @Override
         public int tag() {
+            if (withCursors) {
+                return CommandType.SUBSCRIBE_WITH_CURSORS_TAG;
+            }
             return subscriptions.stream().anyMatch(Subscription::hasBrokerOptions)
                     ? CommandType.SUBSCRIBE_WITH_COPIES_TAG
                     : type().tag();
@@ -488,8 +506,12 @@ public sealed interface Command {
             ListCodec.write(subscriptions, (to, each) -> each.write(to), out);
         }
 
-        static Subscribe read(ByteReader in) {
-            return new Subscribe(in.string(), in.varLong(), ListCodec.read(in, Subscription::read));
+        static Subscribe read(ByteReader in, int tag) {
+            return new Subscribe(
+                    in.string(),
+                    in.varLong(),
+                    ListCodec.read(in, Subscription::read),
+                    tag == CommandType.SUBSCRIBE_WITH_CURSORS_TAG);
         }
     }
 
@@ -676,8 +698,16 @@ public sealed interface Command {
     /**
      * Queues the retained messages for a session's new subscription. Messages that exceed the queue or bucket limit are
      * dropped and counted.
+     *
+     * @param cursors those that the items advance. They change in the same command, so that no item is queued twice
      */
-    record EnqueueRetained(String clientId, long epoch, List<Item> items) implements Command {
+    record EnqueueRetained(String clientId, long epoch, List<Item> items, List<Result.RetainedCursor> cursors)
+            implements Command {
+        /** Creates a command that advances no cursor. */
+        public EnqueueRetained(String clientId, long epoch, List<Item> items) {
+            this(clientId, epoch, items, List.of());
+        }
+
         /**
          * A message with the delivery options for this session.
          *
@@ -713,12 +743,25 @@ public sealed interface Command {
             for (Item item : items) {
                 bytes += item.message().sizeBytes();
             }
+            for (Result.RetainedCursor cursor : cursors) {
+                bytes += cursor.sizeBytes();
+            }
             return bytes;
         }
 
         @Override
         public CommandType type() {
             return CommandType.ENQUEUE_RETAINED;
+        }
+
+        @Override
+        public int tag() {
+            return cursors.isEmpty() ? type().tag() : CommandType.ENQUEUE_WITH_CURSORS_TAG;
+        }
+
+        @Override
+        public int formatMin() {
+            return cursors.isEmpty() ? ANY_FORMAT : FormatVersion.RETAINED_CURSORS;
         }
 
         @Override
@@ -734,10 +777,46 @@ public sealed interface Command {
         public void write(ByteWriter out) {
             out.string(clientId).varLong(epoch);
             ListCodec.write(items, (to, each) -> each.write(to), out);
+            if (!cursors.isEmpty()) {
+                ListCodec.write(cursors, Result.RetainedCursor::write, out);
+            }
         }
 
-        static EnqueueRetained read(ByteReader in) {
-            return new EnqueueRetained(in.string(), in.varLong(), ListCodec.read(in, Item::read));
+        static EnqueueRetained read(ByteReader in, int tag) {
+            return new EnqueueRetained(
+                    in.string(),
+                    in.varLong(),
+                    ListCodec.read(in, Item::read),
+                    tag == CommandType.ENQUEUE_WITH_CURSORS_TAG
+                            ? ListCodec.read(in, Result.RetainedCursor::read)
+                            : List.of());
+        }
+    }
+
+    /** Removes the {@link Result.RetainedCursor}s of the subscriptions whose retained messages are all queued. */
+    record FinishRetained(String clientId, long epoch, List<String> filters) implements Command {
+        @Override
+        public long sizeBytes() {
+            return BYTES + 2L * filters.stream().mapToLong(String::length).sum();
+        }
+
+        @Override
+        public CommandType type() {
+            return CommandType.FINISH_RETAINED;
+        }
+
+        @Override
+        public int formatMin() {
+            return FormatVersion.RETAINED_CURSORS;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            ListCodec.write(filters, ByteWriter::string, out.string(clientId).varLong(epoch));
+        }
+
+        static FinishRetained read(ByteReader in) {
+            return new FinishRetained(in.string(), in.varLong(), ListCodec.read(in, ByteReader::string));
         }
     }
 

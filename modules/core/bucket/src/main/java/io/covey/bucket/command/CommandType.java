@@ -21,6 +21,7 @@ public enum CommandType {
     SUBSCRIBE(5),
     UNSUBSCRIBE(6),
     ENQUEUE_RETAINED(7),
+    FINISH_RETAINED(57),
     FETCH(8),
     RECEIVE_QOS2(9),
     RELEASE_QOS2(10),
@@ -118,6 +119,12 @@ public enum CommandType {
     /** The tag of a {@link #SUBSCRIBE} command with separate copies or QoS 0 queueing, which an older release must not replay. */
     public static final int SUBSCRIBE_WITH_COPIES_TAG = 30;
 
+    /** The tag of a {@link #SUBSCRIBE} command that starts cursors. */
+    public static final int SUBSCRIBE_WITH_CURSORS_TAG = 55;
+
+    /** The tag of an {@link #ENQUEUE_RETAINED} command that advances cursors. */
+    public static final int ENQUEUE_WITH_CURSORS_TAG = 56;
+
     /** The tag of a {@link #JOIN} command that also carries a policy and a packet size. */
     public static final int JOIN_WITH_POLICY_TAG = 72;
 
@@ -151,6 +158,8 @@ public enum CommandType {
         register(OPEN_WITH_ALIASES_TAG, OPEN_SESSION);
         register(CLOSE_WITH_REASON_TAG, CLOSE_SESSION);
         register(SUBSCRIBE_WITH_COPIES_TAG, SUBSCRIBE);
+        register(SUBSCRIBE_WITH_CURSORS_TAG, SUBSCRIBE);
+        register(ENQUEUE_WITH_CURSORS_TAG, ENQUEUE_RETAINED);
         register(JOIN_WITH_POLICY_TAG, JOIN);
         register(JOIN_WITH_CLAIM_TAG, JOIN);
         register(STORE_AT_QUOTA_TAG, STORE_RETAINED);
@@ -209,9 +218,10 @@ public enum CommandType {
             case ACKNOWLEDGE -> Command.Acknowledge.read(in);
             case OPEN_SESSION -> Command.OpenSession.read(in, tag, format);
             case CLOSE_SESSION -> Command.CloseSession.read(in, tag);
-            case SUBSCRIBE -> Command.Subscribe.read(in);
+            case SUBSCRIBE -> Command.Subscribe.read(in, tag);
             case UNSUBSCRIBE -> Command.Unsubscribe.read(in);
-            case ENQUEUE_RETAINED -> Command.EnqueueRetained.read(in);
+            case ENQUEUE_RETAINED -> Command.EnqueueRetained.read(in, tag);
+            case FINISH_RETAINED -> Command.FinishRetained.read(in);
             case FETCH -> Command.Fetch.read(in);
             case RECEIVE_QOS2 -> Command.ReceiveQos2.read(in);
             case RELEASE_QOS2 -> Command.ReleaseQos2.read(in);

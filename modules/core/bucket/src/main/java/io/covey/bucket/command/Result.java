@@ -10,8 +10,10 @@ import io.covey.bucket.tenant.TenantUsage;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Delivery;
+import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
+import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.RoutePage;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.Subscription;
@@ -81,6 +83,7 @@ public sealed interface Result {
      * @param shares the number of messages that the session has completed, per Shared Subscription
      * @param parkedBelow the sequences from {@code nextSequence} up to this one follow later, and earlier connections
      *     may have sent them; 0 if there are none
+     * @param cursors the subscriptions whose retained messages are not all queued yet
      */
     record SessionOpened(
             long epoch,
@@ -92,8 +95,35 @@ public sealed interface Result {
             List<PendingPubrel> received,
             List<Subscription> subscriptions,
             List<ShareProgress> shares,
-            long parkedBelow)
+            long parkedBelow,
+            List<RetainedCursor> cursors)
             implements Result {
+        /** Creates the result for a session that awaits no retained messages. */
+        public SessionOpened(
+                long epoch,
+                long incarnation,
+                boolean sessionPresent,
+                List<SupersededConnection> predecessors,
+                List<QueueEntry> entries,
+                long nextSequence,
+                List<PendingPubrel> received,
+                List<Subscription> subscriptions,
+                List<ShareProgress> shares,
+                long parkedBelow) {
+            this(
+                    epoch,
+                    incarnation,
+                    sessionPresent,
+                    predecessors,
+                    entries,
+                    nextSequence,
+                    received,
+                    subscriptions,
+                    shares,
+                    parkedBelow,
+                    List.of());
+        }
+
         /** Creates the result for a session without Shared Subscriptions. */
         public SessionOpened(
                 long epoch,
@@ -120,6 +150,41 @@ public sealed interface Result {
         @Override
         public ResultType type() {
             return ResultType.SESSION_OPENED;
+        }
+    }
+
+    /**
+     * How far the retained messages of a persistent session's new subscription are queued.
+     *
+     * @param untilMillis a message that is published later reaches the queue as a live one
+     * @param lastTopics the last topic that is done in each partition that has begun
+     */
+    record RetainedCursor(String filter, long untilMillis, List<String> lastTopics) {
+        /** Returns whether a subscription gets retained messages through its session's queue. */
+        public static boolean isNeeded(Subscription subscription, boolean existed) {
+            return subscription.qos() != QoS.AT_MOST_ONCE
+                    && !TopicFilters.isShared(subscription.filter())
+                    && (subscription.retainHandling() == 0 || (subscription.retainHandling() == 1 && !existed));
+        }
+
+        /** Returns the estimated heap size. */
+        public long sizeBytes() {
+            return 160
+                    + 2L * filter.length()
+                    + lastTopics.stream()
+                            .mapToLong(topic -> 48 + 2L * topic.length())
+                            .sum();
+        }
+
+        public static void write(ByteWriter out, RetainedCursor cursor) {
+            ListCodec.write(
+                    cursor.lastTopics,
+                    ByteWriter::string,
+                    out.string(cursor.filter).i64(cursor.untilMillis));
+        }
+
+        public static RetainedCursor read(ByteReader in) {
+            return new RetainedCursor(in.string(), in.i64(), ListCodec.read(in, ByteReader::string));
         }
     }
 

@@ -39,6 +39,9 @@ public final class FormatVersion {
     /** An owner can tell a sender that a batch needs no sync. */
     public static final int OPTIONAL_SYNCS = 15;
 
+    /** A persistent session records how far the retained messages of its new subscriptions are queued. */
+    public static final int RETAINED_CURSORS = 15;
+
     /** Retained reads and retained wills carry the version of the retained store. */
     public static final int RETAINED_VERSIONS = 15;
 

@@ -280,6 +280,7 @@ public final class MessageQueues {
                 queue.add(entry, 0);
             }
         }
+        enqueue.cursors().forEach(cursor -> sessions.cursors().advance(enqueue.clientId(), cursor));
         return dispatchWaiting(durable, new ArrayList<>(), nowMillis);
     }
 

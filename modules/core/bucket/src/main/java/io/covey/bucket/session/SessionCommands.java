@@ -59,7 +59,11 @@ public final class SessionCommands {
         sessions.membership().leave(durable);
         List<Boolean> existed = new ArrayList<>(subscribe.subscriptions().size());
         for (Subscription subscription : subscribe.subscriptions()) {
-            existed.add(durable.subscribe(subscription, index));
+            boolean replaced = durable.subscribe(subscription, index);
+            existed.add(replaced);
+            if (subscribe.withCursors()) {
+                sessions.cursors().subscribed(durable.clientId(), subscription, replaced, nowMillis);
+            }
             if (events.wants(EventKind.SUBSCRIBED)) {
                 events.record(durable.session(), new ClientEvent.Subscribed(subscription.filter(), subscription.qos()));
             }
@@ -67,6 +71,14 @@ public final class SessionCommands {
         sessions.membership().join(durable, nowMillis);
         sessions.update(durable.session());
         return new Result.SubscriptionsChanged(existed);
+    }
+
+    public Result finishRetained(Command.FinishRetained finish) {
+        if (sessions.findDurable(finish.clientId(), finish.epoch()) == null) {
+            return EmptyResults.FENCED;
+        }
+        finish.filters().forEach(filter -> sessions.cursors().remove(finish.clientId(), filter));
+        return EmptyResults.DONE;
     }
 
     /** Creates a session with all its subscriptions, or changes nothing. */
@@ -145,6 +157,7 @@ public final class SessionCommands {
                                 filter, present.subscription().qos()));
             }
             existed.add(durable.unsubscribe(filter, index)); // [MQTT-3.10.4-1]
+            sessions.cursors().remove(durable.clientId(), filter);
         }
         sessions.membership().join(durable, nowMillis);
         sessions.update(durable.session());

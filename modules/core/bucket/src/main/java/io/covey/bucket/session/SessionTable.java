@@ -49,6 +49,7 @@ public final class SessionTable {
     private final Outbox outbox;
     private final EventRecorder events;
     private final SupersededConnections predecessors;
+    private final RetainedCursors cursors;
     private final SessionStore sessions;
     private final SessionSchedule schedule;
     private final AudienceMembership membership;
@@ -84,6 +85,7 @@ public final class SessionTable {
         this.scan = new OldestMessageScan(sessions);
         this.events = new EventRecorder(eventLog, sessions::peek);
         this.predecessors = new SupersededConnections(memoryAccount);
+        this.cursors = new RetainedCursors(memoryAccount);
 
         this.membership = new AudienceMembership(memoryAccount, index, sessions.audiences(), sessions);
     }
@@ -98,6 +100,10 @@ public final class SessionTable {
 
     public SessionStore store() {
         return sessions;
+    }
+
+    public RetainedCursors cursors() {
+        return cursors;
     }
 
     public EventRecorder events() {
@@ -193,7 +199,8 @@ public final class SessionTable {
                 durable == null ? List.of() : durable.receipts().list(),
                 durable == null ? List.of() : durable.subscriptions(),
                 durable == null ? List.of() : durable.progress(),
-                durable == null ? 0 : durable.queue().parkedBelow());
+                durable == null ? 0 : durable.queue().parkedBelow(),
+                continued == null ? List.of() : cursors.of(open.clientId()));
     }
 
     /**
@@ -596,6 +603,7 @@ public final class SessionTable {
                     .drops()
                     .reportEnd(cause, cause == DropReport.Cause.SESSION_EXPIRED ? session.expirySeconds() : 0);
             durable.clear(index);
+            cursors.removeAll(session.clientId());
         }
         session.unaccount(memoryAccount);
     }

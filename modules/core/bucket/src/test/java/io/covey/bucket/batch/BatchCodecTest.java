@@ -158,6 +158,7 @@ class BatchCodecTest {
             command = i == BATCHES - 4 ? new MaintenanceCommand.ReadQueueAfter("c0", 1, 3) : command;
             command = i == BATCHES - 8 ? new MaintenanceCommand.ReadFlows("c0") : command;
             command = i == BATCHES - 10 ? new MaintenanceCommand.ContinueFlows("c0", 2, 4) : command;
+            command = i == BATCHES - 11 ? new Command.FinishRetained("c0", 1, List.of("a")) : command;
             command = i == BATCHES - 5 ? new MaintenanceCommand.ReadDelayed(new DelayedKey(i, 1)) : command;
             command = i > BATCHES - 100 && i % 3 == 0 ? random.move(i, i) : command;
             if (i % 7 == 0 && command instanceof Command.Append plain) {
@@ -176,6 +177,7 @@ class BatchCodecTest {
                     && !(command instanceof Command.ChoosePaths)
                     && !(command instanceof Command.PrepareSession)
                     && !(command instanceof Command.BindSession)
+                    && !(command instanceof Command.FinishRetained)
                     && !(command instanceof Command.Reconcile)
                     && !(command instanceof SharedCommand)
                     && !(command instanceof MaintenanceCommand)) {

@@ -60,6 +60,12 @@ final class CommandSamples extends Samples<Command> {
         add(new Command.CompleteTakeover("c", 301));
         add(new Command.PrepareSession("c", 301, "u", SUBSCRIPTIONS));
         add(new Command.Subscribe("c", 301, SUBSCRIPTIONS));
+        add("cursors", new Command.Subscribe("c", 301, SUBSCRIPTIONS, true));
+        add(
+                "cursors",
+                new Command.EnqueueRetained(
+                        "c", 301, List.of(), List.of(new Result.RetainedCursor("a/#", 302, List.of("a/b")))));
+        add(new Command.FinishRetained("c", 301, List.of("a/#")));
         Subscription separate = new Subscription("a", QoS.AT_LEAST_ONCE, false, true, 1, 0, true, true);
         add("options", new Command.Subscribe("c", 301, List.of(SUBSCRIPTIONS.get(0), separate)));
         add(new Command.Unsubscribe("c", 301, List.of("a", "b")));

@@ -55,6 +55,20 @@ final class ResultSamples extends Samples<Result> {
         add(new Result.QuotaExceeded(QuotaReason.SESSIONS));
         add(new Result.SessionOpened(301, 302, false, List.of(), List.of(), 303, List.of(), List.of()));
         add(
+                "cursors",
+                new Result.SessionOpened(
+                        301,
+                        302,
+                        true,
+                        List.of(),
+                        List.of(),
+                        303,
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        304,
+                        List.of(new Result.RetainedCursor("a/#", 305, List.of("a/b")))));
+        add(
                 "parked",
                 new Result.SessionOpened(
                         301,
