@@ -2,6 +2,8 @@ package io.covey.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.storage.disk.NioDisk;
+import io.covey.storage.format.NodeIdentity;
 import io.covey.testkit.LoopbackPorts;
 import io.covey.testkit.Timed;
 import java.io.IOException;
@@ -134,6 +136,49 @@ class WallClocksTest {
         node.kill();
         start(clock);
         connect(client("lasting", 600), true).disconnect();
+    }
+
+    @Test
+    void aRestartWithAClockInTheFutureCountsOnlyTheRealDowntime() throws Exception {
+        ShiftedClock clock = ShiftedClock.of(0);
+        start(clock);
+        Waiting.untilDone("the boot time is stored", () -> assertThat(Files.readString(data.resolve("covey.node")))
+                .contains("boot-time="));
+        subscribeAndLeave("lasting", 600);
+        subscribeAndLeave("short", 3);
+        connect(client("writer", 0), false)
+                .publish("kept/lasting", "kept", 1, Prop.messageExpiry(MESSAGE_SECONDS))
+                .disconnect();
+        node.kill();
+        TimeUnit.SECONDS.sleep(4);
+
+        clock.set(10 * 24 * HOUR);
+        start(clock);
+
+        connect(client("short", 0), false);
+        connect(client("lasting", 600), true).receive("kept/lasting", "kept", 1);
+    }
+
+    @Test
+    void afterARebootOfAllNodesTheOthersOutvoteAClockInTheFuture() throws Exception {
+        ShiftedClock ahead = ShiftedClock.of(10 * 24 * HOUR);
+        try (ClusterProcesses cluster = ClusterProcesses.start(3)) {
+            ports = new int[] {cluster.node(1).mqttPort()};
+            subscribeAndLeave("lasting", 600);
+            cluster.killAll();
+            try (NioDisk disk = NioDisk.open(cluster.data(0))) {
+                NodeIdentity.read(disk).withBootTime("").write(disk); // as after a reboot
+            }
+
+            cluster.startBy(index -> index == 0 ? ahead.program() : List.of());
+            cluster.launch(0);
+            Waiting.untilDone("the first node waits for others", () -> assertThat(
+                            cluster.node(0).conditions().get("storage").detail())
+                    .contains("nodes required for a quorum have joined"));
+            cluster.restartAll(new int[] {1, 2}, 0);
+
+            connect(client("lasting", 600), true);
+        }
     }
 
     @Test

@@ -18,10 +18,10 @@ import io.covey.cluster.membership.RemovedNodes;
 import io.covey.cluster.membership.ReplicaInventory;
 import io.covey.cluster.replication.HazelcastBuckets;
 import io.covey.cluster.replication.PartitionHost;
+import io.covey.local.ProcessClock;
 import io.covey.protocol.pacing.LogThrottle;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -57,10 +57,14 @@ public final class Formation implements Runnable {
     static final String ID = "formation/id";
     private static final String PLAN = "formation/plan";
     private static final String TIME_AHEAD = "formation/time-ahead";
+    private static final String CLOCK_PREFIX = "formation/clock/";
     private static final String INVENTORY_PREFIX = "formation/inventory/";
     private static final String DONE_PREFIX = "formation/done/";
     private static final long PAUSE_MILLIS = 200;
-    private static final long LOGGED_AHEAD_MILLIS_MIN = 1_000;
+
+    /** A smaller difference between clocks may be the delay of a heartbeat. */
+    private static final long AHEAD_MILLIS_MIN = 2_000;
+
     private static final long REPORT_MILLIS = 10_000;
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.cluster.Formation");
 
@@ -180,6 +184,10 @@ public final class Formation implements Runnable {
                 join();
                 return true;
             }
+            // Repeated, because a merge changes Hazelcast's time. It precedes the inventory, for which the plan waits.
+            marks.set(
+                    CLOCK_PREFIX + nodeId,
+                    ProcessClock.time().millis() - hazelcast.getCluster().getClusterTime());
             publishInventory();
             if (storage.isRestored()) {
                 RecoveryPlan.formation(inventories.all()); // before this member takes part in any plan
@@ -440,7 +448,7 @@ public final class Formation implements Runnable {
         if (mark == null) {
             LOG.info("new cluster formed; members={} partitions={}", disks.size(), buckets.partitionCount());
             marks.set(ID, UUID.randomUUID().toString());
-            publishTime(disks.values());
+            publishTime(disks);
             host.format().initialize(hazelcast.getCluster().getMembers(), marks);
             marks.set(ClusterMaps.FORMATION, FORMING);
             executePlan();
@@ -470,7 +478,7 @@ public final class Formation implements Runnable {
             } else {
                 marks.set(ID, plan.formation());
             }
-            publishTime(disks.values());
+            publishTime(disks);
             AgreedSize.recover(marks, disks.values());
             RemovedNodes.onDisks(hazelcast.getCluster().getMembers(), plan.formation())
                     .addTo(marks);
@@ -497,18 +505,27 @@ public final class Formation implements Runnable {
     }
 
     /**
-     * Resumes the cluster time from the latest time on any disk. The oldest member's clock may be earlier, which would
-     * expire new messages too soon. This is an offset because Hazelcast's own time must not jump: all heartbeats would
-     * look stale, and members would expel each other.
+     * Resumes the cluster time from the median of the members' clocks, but not before the latest time on any disk
+     * [monotonic expiry]. This is an offset because Hazelcast's own time must not jump: all heartbeats would look stale,
+     * and members would expel each other.
      */
-    private void publishTime(Collection<ReplicaInventory> disks) {
-        long storedMillis =
-                disks.stream().mapToLong(ReplicaInventory::timeMillis).max().orElse(0);
-        long aheadMillis = Math.max(0, storedMillis - hazelcast.getCluster().getClusterTime());
-        if (aheadMillis >= LOGGED_AHEAD_MILLIS_MIN) {
+    private void publishTime(Map<String, ReplicaInventory> disks) {
+        long storedMillis = disks.values().stream()
+                .mapToLong(ReplicaInventory::timeMillis)
+                .max()
+                .orElse(0);
+        long[] offsets = disks.keySet().stream()
+                .mapToLong(id -> marks.get(CLOCK_PREFIX + id) instanceof Long millis ? millis : 0) // Covey 0.5 has none
+                .sorted()
+                .toArray();
+        long median = offsets[(offsets.length - 1) / 2]; // of two, the earlier one: late expiry loses nothing
+        long aheadMillis = Math.max(
+                Math.abs(median) < AHEAD_MILLIS_MIN ? 0 : median,
+                storedMillis - hazelcast.getCluster().getClusterTime());
+        if (Math.abs(aheadMillis) >= AHEAD_MILLIS_MIN) {
             LOG.warn(
-                    "the oldest node's clock is behind the stored data, cluster time resumes from the stored"
-                            + " time; behindSeconds={}",
+                    "the oldest node's clock differs from the other nodes or is behind the stored data, cluster time"
+                            + " is corrected; correctionSeconds={}",
                     aheadMillis / 1_000);
         }
         marks.set(TIME_AHEAD, aheadMillis);

@@ -28,6 +28,7 @@ import java.util.Map;
  * @param removed the dead nodes that were removed from the cluster, in the cluster layer's encoding; may be empty
  * @param clockHistory the offsets of the system clock before {@code clockAhead}, encoded; may be empty
  * @param unsynced whether the device may lack confirmed writes
+ * @param bootTime a boot id, a colon, and the cluster time at which that boot's monotonic clock was 0; may be empty
  */
 public record NodeIdentity(
         String node,
@@ -41,14 +42,15 @@ public record NodeIdentity(
         String lastQuorum,
         String removed,
         String clockHistory,
-        UnsyncedWrites unsynced) {
+        UnsyncedWrites unsynced,
+        String bootTime) {
     public static final String FILE = FileNames.IDENTITY;
 
     private static final String HEAD = "covey-storage ";
 
     /** Creates the identity of a node that has not joined a cluster yet. */
     public NodeIdentity(String node, String cluster, int partitions) {
-        this(node, cluster, partitions, "", 0, false, 0, FormatVersion.OLDEST, "", "", "", UnsyncedWrites.NONE);
+        this(node, cluster, partitions, "", 0, false, 0, FormatVersion.OLDEST, "", "", "", UnsyncedWrites.NONE, "");
     }
 
     public NodeIdentity formedAs(String newFormation) {
@@ -64,7 +66,8 @@ public record NodeIdentity(
                 lastQuorum,
                 removed,
                 clockHistory,
-                unsynced);
+                unsynced,
+                bootTime);
     }
 
     public NodeIdentity agreedOn(long size) {
@@ -80,7 +83,8 @@ public record NodeIdentity(
                 lastQuorum,
                 removed,
                 clockHistory,
-                unsynced);
+                unsynced,
+                bootTime);
     }
 
     public NodeIdentity withDrained(boolean drained) {
@@ -96,7 +100,8 @@ public record NodeIdentity(
                 lastQuorum,
                 removed,
                 clockHistory,
-                unsynced);
+                unsynced,
+                bootTime);
     }
 
     public NodeIdentity withClockAhead(long millis, String history) {
@@ -112,7 +117,25 @@ public record NodeIdentity(
                 lastQuorum,
                 removed,
                 history,
-                unsynced);
+                unsynced,
+                bootTime);
+    }
+
+    public NodeIdentity withBootTime(String time) {
+        return new NodeIdentity(
+                node,
+                cluster,
+                partitions,
+                formation,
+                agreed,
+                left,
+                clockAhead,
+                format,
+                lastQuorum,
+                removed,
+                clockHistory,
+                unsynced,
+                time);
     }
 
     public NodeIdentity withFormat(int version) {
@@ -128,7 +151,8 @@ public record NodeIdentity(
                 lastQuorum,
                 removed,
                 clockHistory,
-                unsynced);
+                unsynced,
+                bootTime);
     }
 
     public NodeIdentity withLastQuorum(String members) {
@@ -144,7 +168,8 @@ public record NodeIdentity(
                 members,
                 removed,
                 clockHistory,
-                unsynced);
+                unsynced,
+                bootTime);
     }
 
     public NodeIdentity withRemoved(String nodes) {
@@ -160,7 +185,8 @@ public record NodeIdentity(
                 lastQuorum,
                 nodes,
                 clockHistory,
-                unsynced);
+                unsynced,
+                bootTime);
     }
 
     public NodeIdentity withUnsynced(UnsyncedWrites writes) {
@@ -176,7 +202,8 @@ public record NodeIdentity(
                 lastQuorum,
                 removed,
                 clockHistory,
-                writes);
+                writes,
+                bootTime);
     }
 
     public void write(Disk disk) throws IOException {
@@ -185,6 +212,7 @@ public record NodeIdentity(
                 + partitions + "\nformation=" + formation + "\nagreed=" + agreed + (left ? "\nleft=true" : "")
                 + (clockAhead == 0 ? "" : "\nclock-ahead=" + clockAhead)
                 + (clockHistory.isEmpty() ? "" : "\nclock-history=" + clockHistory)
+                + (bootTime.isEmpty() ? "" : "\nboot-time=" + bootTime)
                 + (lastQuorum.isEmpty() ? "" : "\nlast-quorum=" + lastQuorum)
                 + (unsynced == UnsyncedWrites.NONE ? "" : "\nunsynced=" + unsynced)
                 + (removed.isEmpty() ? "" : "\nremoved=" + removed) + "\n";
@@ -241,7 +269,8 @@ public record NodeIdentity(
                 values.getOrDefault("last-quorum", ""),
                 values.getOrDefault("removed", ""),
                 values.getOrDefault("clock-history", ""),
-                UnsyncedWrites.valueOf(values.getOrDefault("unsynced", "NONE")));
+                UnsyncedWrites.valueOf(values.getOrDefault("unsynced", "NONE")),
+                values.getOrDefault("boot-time", ""));
     }
 
     private static int readFormat(Disk disk, String version) {

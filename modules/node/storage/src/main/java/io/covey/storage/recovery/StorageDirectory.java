@@ -32,6 +32,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +54,7 @@ public final class StorageDirectory {
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.storage.StorageDirectory");
 
     private final Disk disk;
+    private final String bootId;
     private final boolean isNew;
     private volatile NodeIdentity identity;
     private volatile int recoveredFormat;
@@ -70,6 +72,7 @@ public final class StorageDirectory {
 
     private StorageDirectory(Disk disk, boolean isNew, NodeIdentity identity) {
         this.disk = disk;
+        this.bootId = disk.bootId();
         this.isNew = isNew;
         this.identity = identity;
     }
@@ -557,6 +560,25 @@ public final class StorageDirectory {
     /** Persists the offset of the system clock from the cluster time, and blocks until it is synced. */
     public void recordClockAhead(long millis, String history) {
         changeIdentity(before -> before.withClockAhead(millis, history));
+    }
+
+    /**
+     * Returns the recorded cluster time at which the machine's monotonic clock was 0, or nothing after a reboot or without
+     * a boot id.
+     */
+    public OptionalLong bootMillis() {
+        String prefix = bootId + ":";
+        String recorded = identity.bootTime();
+        return !bootId.isEmpty() && recorded.startsWith(prefix)
+                ? OptionalLong.of(Long.parseLong(recorded.substring(prefix.length())))
+                : OptionalLong.empty();
+    }
+
+    /** Persists {@link #bootMillis} if the machine has a boot id, and blocks until it is synced. */
+    public void recordBootMillis(long millis) {
+        if (!bootId.isEmpty()) {
+            changeIdentity(before -> before.withBootTime(bootId + ":" + millis));
+        }
     }
 
     /** Returns the encoded offsets of the system clock before {@link #clockAhead}. */

@@ -61,6 +61,19 @@ public final class ClockSkewMonitor {
                 : millis - storedMillis > DOWN_MILLIS_MAX ? storedMillis : Math.max(millis, storedMillis);
     }
 
+    /**
+     * Limits the initial cluster time to the downtime that the monotonic clock has measured, which is known unless the
+     * machine has rebooted. A smaller excess than the recorded offsets can hide is no clock error.
+     *
+     * @param startMillis the result of {@link #startMillis}
+     * @param measuredMillis the cluster time according to the monotonic clock
+     */
+    static long checkAgainstUptime(long startMillis, long measuredMillis, long storedMillis) {
+        return startMillis - measuredMillis > 2 * SKEW_THRESHOLD_MILLIS
+                ? Math.max(measuredMillis, storedMillis)
+                : startMillis;
+    }
+
     /** Compares the two clocks. Call it every {@link #POLL_MILLIS}, from one thread at a time. */
     public void poll() {
         long before = skewMillis;

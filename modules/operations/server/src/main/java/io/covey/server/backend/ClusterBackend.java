@@ -151,7 +151,7 @@ public final class ClusterBackend implements Backend {
     public void recordClockAhead(long millis) {
         NodeStorage opened = storage;
         if (opened != null) {
-            opened.recordClockAhead(millis);
+            opened.recordClockAhead(millis, clock().millis());
         }
     }
 

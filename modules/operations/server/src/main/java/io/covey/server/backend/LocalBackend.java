@@ -170,7 +170,7 @@ public final class LocalBackend implements Backend {
     public void recordClockAhead(long millis) {
         NodeStorage opened = storage;
         if (opened != null) {
-            opened.recordClockAhead(millis);
+            opened.recordClockAhead(millis, clock().millis());
         }
     }
 

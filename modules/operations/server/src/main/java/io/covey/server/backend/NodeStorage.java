@@ -31,7 +31,9 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -189,8 +191,14 @@ public final class NodeStorage implements StorageEvents, AutoCloseable {
     private void initializeClock() {
         long storedMillis =
                 replicas.stream().mapToLong(RecoveredReplica::timeMillis).max().orElse(0);
-        ProcessClock.time()
-                .set(ClockSkewMonitor.startMillis(System.currentTimeMillis(), directory.clockAhead(), storedMillis));
+        long startMillis =
+                ClockSkewMonitor.startMillis(System.currentTimeMillis(), directory.clockAhead(), storedMillis);
+        OptionalLong bootMillis = directory.bootMillis();
+        if (bootMillis.isPresent() && storedMillis > 0) {
+            startMillis = ClockSkewMonitor.checkAgainstUptime(
+                    startMillis, bootMillis.getAsLong() + uptimeMillis(), storedMillis);
+        }
+        ProcessClock.time().set(startMillis);
         // A member of a cluster has the events of other nodes too, and their time continued while it was down.
         if (settings.cluster() == null && storedMillis > 0) {
             clockHistory = ClockHistory.decode(directory.clockHistory()).with(storedMillis, directory.clockAhead());
@@ -198,11 +206,20 @@ public final class NodeStorage implements StorageEvents, AutoCloseable {
         ProcessClock.setHistory(clockHistory);
     }
 
-    /** Persists how far the system clock is ahead of the cluster clock, if that has changed significantly. */
-    void recordClockAhead(long millis) {
+    /** Returns the monotonic clock, which on Linux counts from the boot, also in a container. */
+    private static long uptimeMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+
+    /** Persists how the system clock and the monotonic clock relate to the cluster clock, if that has changed significantly. */
+    void recordClockAhead(long millis, long clusterMillis) {
+        long bootMillis = clusterMillis - uptimeMillis();
         try {
             if (Math.abs(millis - directory.clockAhead()) >= ClockSkewMonitor.SKEW_THRESHOLD_MILLIS) {
                 directory.recordClockAhead(millis, clockHistory.encode());
+            }
+            if (Math.abs(bootMillis - directory.bootMillis().orElse(0)) >= ClockSkewMonitor.SKEW_THRESHOLD_MILLIS) {
+                directory.recordBootMillis(bootMillis);
             }
         } catch (StorageException notNow) {
             LOG.debug("cannot persist the clock offset; will retry", notNow);

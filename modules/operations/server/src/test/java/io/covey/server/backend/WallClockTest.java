@@ -101,4 +101,16 @@ class WallClockTest {
                 .as("another decade")
                 .isEqualTo(NOW);
     }
+
+    @Test
+    void withoutARebootOnlyTheMeasuredDowntimeCounts() {
+        assertThat(ClockSkewMonitor.checkAgainstUptime(NOW + 9 * HOUR, NOW + HOUR, NOW))
+                .isEqualTo(NOW + HOUR);
+        assertThat(ClockSkewMonitor.checkAgainstUptime(NOW + HOUR, NOW + HOUR - 3_000, NOW))
+                .as("within the precision of the record")
+                .isEqualTo(NOW + HOUR);
+        assertThat(ClockSkewMonitor.checkAgainstUptime(NOW + HOUR, NOW - HOUR, NOW))
+                .as("never before the stored time")
+                .isEqualTo(NOW);
+    }
 }
