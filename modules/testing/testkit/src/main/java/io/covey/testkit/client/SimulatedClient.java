@@ -40,6 +40,9 @@ public abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
         /** Returns whether all nodes serve clients and all buckets are fully replicated. */
         boolean allServe();
 
+        /** Returns whether all nodes use the newest format version. */
+        boolean isUpgraded();
+
         /** Adds a client's action to the trace. */
         void traceClient(String clientId, String action);
 

@@ -27,6 +27,7 @@ final class TrackedDevice extends SimulatedClient {
     private int cleanStarts;
     private boolean startsClean;
     private boolean subscribed;
+    private boolean mayBeClearedLate;
     private boolean visiting;
 
     TrackedDevice(Environment world, String id, List<String> filters) {
@@ -39,9 +40,9 @@ final class TrackedDevice extends SimulatedClient {
         return cleanStarts;
     }
 
-    /** Returns false while it is uncertain, which it stays after a Clean Start that a stalled node may apply late. */
+    /** Returns false while it is uncertain. Before format 15, it stays so after a Clean Start that may be applied late. */
     boolean isSubscribedTo(String topic) {
-        return subscribed && cleanStarts == 0 && filters.contains(topic);
+        return subscribed && !mayBeClearedLate && filters.contains(topic);
     }
 
     boolean hasSeen(String messageId) {
@@ -57,6 +58,8 @@ final class TrackedDevice extends SimulatedClient {
         boolean clean = startsClean;
         startsClean = false;
         cleanStarts += clean ? 1 : 0;
+        subscribed &= !clean;
+        mayBeClearedLate |= clean && !nodes.isUpgraded();
         return new SessionOptions(clean, NEVER_EXPIRES, null);
     }
 

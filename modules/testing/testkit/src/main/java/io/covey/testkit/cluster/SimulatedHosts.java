@@ -557,6 +557,7 @@ public final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient
     }
 
     /** Returns whether all nodes use the newest format version. */
+    @Override
     public boolean isUpgraded() {
         return grid.alive().stream().allMatch(member -> member.format() == FormatVersion.NEWEST);
     }
