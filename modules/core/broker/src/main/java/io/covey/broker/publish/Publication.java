@@ -56,6 +56,8 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
     boolean suspended;
     /** The number of unconfirmed commands. */
     int outstanding;
+    /** The shards of other nodes that have yet to confirm it. Only the acknowledgement waits for them. */
+    int unconfirmedShards;
 
     // Its outcome.
     /** Why admission has rejected the message, or null. */
@@ -78,6 +80,8 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
     /** The number by which buckets detect a duplicate; null for a publish that is never resent. */
     @Nullable
     DeduplicationId origin;
+    /** The version with which a will was stored as a retained message, otherwise 0. */
+    long willVersion;
     /** The {@link DeferralFence} of its appends. */
     int fence;
     /** Null unless the topic belongs to a tenant. */
@@ -316,6 +320,14 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
         finishIfConfirmed();
     }
 
+    /** Records that a shard of another node has delivered the message, or has left. */
+    void shardConfirmed() {
+        unconfirmedShards--;
+        if (unconfirmedShards == 0 && stage == Stage.FINISHED) {
+            owner.shardsConfirmed(this);
+        }
+    }
+
     /** Ends the stage confirm, unless responses are missing or a hook adds a step. */
     void finishIfConfirmed() {
         if (outstanding != 0) {
@@ -371,6 +383,9 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
         } else if (result instanceof Result.RetainedStored stored) {
             stage = Stage.READY;
             QuotaReason rejection = stored.refused();
+            if (source == MessageSource.WILL && rejection == null) {
+                willVersion = stored.version();
+            }
             storeAccepted = rejection == null || isRetainedLater(rejection);
             owner.retained(this, storeAccepted ? null : rejection);
         } else {

@@ -13,6 +13,7 @@ import io.covey.broker.spi.ClientConnection;
 import io.covey.broker.spi.ClientName;
 import io.covey.broker.spi.Tracer;
 import io.covey.broker.waiting.ConnectionBarriers;
+import io.covey.broker.waiting.OrderingBarrier;
 import io.covey.broker.waiting.PendingWills;
 import io.covey.broker.waiting.PublishWait;
 import io.covey.broker.waiting.WaitingPublish;
@@ -265,17 +266,22 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
 
     // The steps that later packets wait for. A returned callback must not run from within a call of the connection.
 
-    /** Holds back later publishes until the returned callback runs, for at most this long [per-client ordering]. */
+    /** Holds back later publishes until the returned callback runs [per-client ordering]. */
+    public Runnable holdBack(PublishWait reason) {
+        return holdBack(reason, OrderingBarrier.NO_TIMEOUT);
+    }
+
+    /** Like {@link #holdBack(PublishWait)}, but for at most this long. */
     public Runnable holdBack(PublishWait reason, int millisMax) {
         return barriers().holdPublishes(reason, millisMax);
     }
 
-    /** Like {@link #holdBack}, but only for publishes on subscribed topics, and for requests with the same filter. */
-    public Runnable holdBackForRetained(int millisMax, Predicate<String> subscribed) {
-        return barriers().holdForRetained(millisMax, subscribed);
+    /** Like {@link #holdBack(PublishWait)}, but only for publishes on subscribed topics, and for requests with the same filter. */
+    public Runnable holdBackForRetained(Predicate<String> subscribed) {
+        return barriers().holdForRetained(subscribed);
     }
 
-    /** Like {@link #holdBack}, but also holds back SUBSCRIBEs and UNSUBSCRIBEs. */
+    /** Like {@link #holdBack(PublishWait)}, but also holds back SUBSCRIBEs and UNSUBSCRIBEs. */
     public Runnable holdBackAll() {
         Runnable step = barriers().holdAll();
         requests++;
@@ -358,6 +364,10 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
     public @Nullable WaitingPublish waiting() {
         Publication first = qosOrder == null ? null : qosOrder.oldestUnconfirmed();
         PublishWait wait = PublishWait.CONFIRMATION;
+        if (first == null) {
+            first = responses.oldestAwaitingShards();
+            wait = PublishWait.SUBSCRIBER_NODE;
+        }
         if (first == null) {
             first = queue.publications().findFirst().orElse(null);
             wait = queue.first() instanceof QueuedPacket.Request request
@@ -587,6 +597,17 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
         responses.finished(publication);
     }
 
+    @Override
+    public boolean acknowledges() {
+        return true;
+    }
+
+    @Override
+    public void shardsConfirmed(Publication publication) {
+        shard.clock.nowMillis();
+        responses.shardsConfirmed(publication);
+    }
+
     /**
      * Rejects the queued messages that the publisher will resend after this rejected one. Buckets would drop those resends
      * as duplicates, so this message would follow them, and replace their retained values [MQTT-4.6.0-6].
@@ -643,7 +664,7 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
         return usedChannels;
     }
 
-    /** Returns whether all publishes and requests are complete. */
+    /** Returns whether all publishes and requests are complete, apart from the confirmations of channels. */
     public boolean isIdle() {
         return requests == 0 && responses.isIdle();
     }

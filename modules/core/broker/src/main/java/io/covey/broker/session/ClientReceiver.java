@@ -68,6 +68,9 @@ public final class ClientReceiver implements SubscribingClient, GroupMember, Slo
         if (persistent() && !output.isClosed()) {
             subscriptions.present(opened.subscriptions());
             memberships.present(opened.subscriptions(), opened.shares());
+            if (!opened.cursors().isEmpty()) {
+                subscriptions.resumeRetained(opened.cursors());
+            }
         }
     }
 
@@ -123,6 +126,11 @@ public final class ClientReceiver implements SubscribingClient, GroupMember, Slo
     @Override
     public boolean mayHaveHad(Message message) {
         return message.publishedAtMillis() < resumedMillis;
+    }
+
+    @Override
+    public boolean hasReadPast(Message will, long version) {
+        return subscriptions.hasReadPast(will, version);
     }
 
     @Override

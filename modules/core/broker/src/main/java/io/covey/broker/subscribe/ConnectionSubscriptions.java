@@ -16,6 +16,7 @@ import io.covey.routing.Subscription;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,7 @@ public final class ConnectionSubscriptions {
     private static final int MATCHED_FILTERS_MAX = 1_024;
 
     private final SubscribingClient connection;
-    private final EventLoop loop;
+    final EventLoop loop;
     private final ShardSubscriptions table;
     private final SubscribeFlows factory;
     private final SharedMemberships memberships;
@@ -44,6 +45,9 @@ public final class ConnectionSubscriptions {
 
     /** Null unless live messages wait for retained ones. */
     private @Nullable HeldLiveMessages held;
+
+    /** The first of a list. It outlives the SUBSCRIBEs, because nothing bounds how late a will is repeated. */
+    private @Nullable ReadVersion readVersions;
 
     /** The time of the last UNSUBSCRIBE that may have left messages waiting for this client. */
     private long unsubscribedMillis = Long.MIN_VALUE;
@@ -73,6 +77,17 @@ public final class ConnectionSubscriptions {
         }
     }
 
+    /** Continues the retained messages that earlier connections of the session have not queued. */
+    public void resumeRetained(List<Result.RetainedCursor> cursors) {
+        List<Subscription> subscriptions = cursors.stream()
+                .map(cursor -> table.subscription(connection, cursor.filter()))
+                .filter(Objects::nonNull)
+                .toList();
+        SubscribeFlow flow = factory.create(this, memberships, connection, pipeline, 0, subscriptions);
+        flows = new ArrayList<>(List.of(flow));
+        flow.resume(cursors);
+    }
+
     /** Returns the subscriptions that this shard has for the connection. */
     public List<Subscription> list() {
         return table.subscriptions(connection);
@@ -92,6 +107,11 @@ public final class ConnectionSubscriptions {
     }
 
     private void begin(int packetId, List<Subscription> wanted) {
+        for (SubscribeFlow earlier : flows) { // the search starts again
+            wanted.stream()
+                    .filter(each -> each.retainHandling() == 0)
+                    .forEach(each -> earlier.progress.forget(each.filter()));
+        }
         SubscribeFlow flow = factory.create(this, memberships, connection, pipeline, packetId, wanted);
         if (connection.session().isOpen()) {
             flows = flows.isEmpty() ? new ArrayList<>(1) : flows;
@@ -103,10 +123,7 @@ public final class ConnectionSubscriptions {
     /** Removes a SUBSCRIBE that is complete, including its retained messages. */
     void done(SubscribeFlow flow) {
         flow.releaseMemory();
-        flow.barrier.release(loop);
-        if (held != null && held.awaited.remove(flow) && held.awaited.isEmpty()) {
-            releaseHeld();
-        }
+        letOvertake(flow);
         if (!flows.isEmpty() && flows.remove(flow) && flows.isEmpty()) {
             flows = List.of();
         }
@@ -114,6 +131,15 @@ public final class ConnectionSubscriptions {
         if (flows.isEmpty() && copies != null) {
             copies.settled();
             copies = copies.isEmpty() ? null : copies;
+        }
+    }
+
+    /** Releases the publishes and live messages that wait for the retained messages of a SUBSCRIBE. */
+    void letOvertake(SubscribeFlow flow) {
+        flow.letOvertake();
+        flow.barrier.release();
+        if (held != null && held.awaited.remove(flow) && held.awaited.isEmpty()) {
+            releaseHeld();
         }
     }
 
@@ -128,11 +154,13 @@ public final class ConnectionSubscriptions {
 
     private void beginWithout(int packetId, List<String> filters) { // [MQTT-3.10.4-2..3]
         releaseHeld(); // they must not follow the UNSUBACK
+        forgetReadVersions(filters);
+        flows.forEach(flow -> filters.forEach(flow.progress::forget));
         filters.forEach(memberships::leave);
         if (connection.persistent()) {
             Command unsubscribe = new Command.Unsubscribe(
                     connection.clientId(), connection.session().epoch(), filters);
-            Runnable active = pipeline.holdBack(PublishWait.SUBSCRIPTION_STORE, OrderingBarrier.BUCKETS_MILLIS_MAX);
+            Runnable active = pipeline.holdBack(PublishWait.SUBSCRIPTION_STORE);
             connection.session().lane().submit(unsubscribe, true, result -> {
                 if (result instanceof Result.SubscriptionsChanged changed) {
                     filters.forEach(filter -> table.remove(connection, filter));
@@ -161,6 +189,7 @@ public final class ConnectionSubscriptions {
 
     /** Removes subscriptions that could not be completed. */
     public void withdraw(List<String> filters) {
+        forgetReadVersions(filters);
         filters.forEach(filter -> {
             memberships.leave(filter);
             table.remove(connection, filter);
@@ -204,7 +233,7 @@ public final class ConnectionSubscriptions {
             SubscribeFlow flow = flows.get(i);
             if ((held == null || !held.awaited.contains(flow))
                     && flow.precedes(delivery.message().topic())) {
-                held = held == null ? new HeldLiveMessages(loop, this::releaseHeld) : held;
+                held = held == null ? new HeldLiveMessages() : held;
                 held.awaited.add(flow);
             }
         }
@@ -298,6 +327,57 @@ public final class ConnectionSubscriptions {
         }
     }
 
+    long nowMillis() {
+        return factory.nowMillis();
+    }
+
+    /** Records the version at which a new subscription has read a partition. */
+    void read(ReadVersion read) {
+        if (table.subscription(connection, read.filter) != null) {
+            read.next = readVersions;
+            readVersions = read;
+            connection.memory().addSubscriptions(ReadVersion.BYTES);
+        }
+    }
+
+    private void forgetReadVersions(List<String> filters) {
+        Set<String> removed = readVersions == null ? Set.of() : new HashSet<>(filters);
+        ReadVersion each = readVersions;
+        readVersions = null;
+        while (each != null) {
+            ReadVersion next = each.next;
+            if (removed.contains(each.filter)) {
+                connection.memory().addSubscriptions(-ReadVersion.BYTES);
+            } else {
+                each.next = readVersions;
+                readVersions = each;
+            }
+            each = next;
+        }
+    }
+
+    /**
+     * Returns whether every matching subscription is younger than a retained will, and has read it or a newer value. The
+     * will would then make a reconnected device look offline [message ordering].
+     */
+    public boolean hasReadPast(Message will, long version) {
+        if (readVersions == null) {
+            return false;
+        }
+        int partition = factory.partitionOfTopic(will.topic());
+        Set<String> past = new HashSet<>(0);
+        for (ReadVersion each = readVersions; each != null; each = each.next) {
+            if (each.follows(will, partition, version)) {
+                past.add(each.filter);
+            }
+        }
+        return !past.isEmpty()
+                && list().stream()
+                        .map(Subscription::filter)
+                        .filter(filter -> !TopicFilters.isShared(filter) && TopicFilters.matches(filter, will.topic()))
+                        .allMatch(past::contains);
+    }
+
     /** Returns whether the client has already received this retained message. */
     public boolean isDuplicateRetained(Message message) {
         return copies != null && copies.isDuplicateRetained(message);
@@ -323,9 +403,10 @@ public final class ConnectionSubscriptions {
         flows.forEach(SubscribeFlow::releaseMemory);
         table.removeAll(connection);
         table.announceRoutes(null);
-        flows.forEach(flow -> flow.barrier.release(loop));
+        flows.forEach(flow -> flow.barrier.release());
         flows = List.of();
         newer = null;
+        readVersions = null;
         if (copies != null) {
             copies.close();
             copies = null;

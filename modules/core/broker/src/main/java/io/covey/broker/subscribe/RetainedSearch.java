@@ -44,8 +44,9 @@ final class RetainedSearch {
     private final RetainedReads retainedReads;
     private final SystemTopics systemTopics;
     private final SubscribingClient connection;
-    private final RetainedBarrier barrier;
-    private final Runnable chunkRead;
+
+    private final RetainedProgress progress;
+    private final Listener listener;
 
     /** Subscriptions that want retained messages. Those before {@code planned} have been or are being read. */
     private final List<Subscription> toRead = new ArrayList<>();
@@ -94,9 +95,17 @@ final class RetainedSearch {
             reading--;
             continued.addFirst(this);
             if (reading == 0 && connection.session().isOpen()) {
-                chunkRead.run();
+                listener.chunkRead();
             }
             return false;
+        }
+
+        @Override
+        public void page(Result.RetainedPage page, long version) {
+            if (after.isEmpty() && (page.more() || !page.messages().isEmpty()) && !hasReplaced(subscription)) {
+                listener.firstPageRead(subscription, partition, version);
+            }
+            page(page);
         }
 
         @Override
@@ -116,20 +125,29 @@ final class RetainedSearch {
         }
     }
 
-    /** @param chunkRead runs when a chunk is full or nothing is left, and no read is in flight */
+    /** Follows a search. */
+    interface Listener {
+        /** Receives the version of a partition that may have messages for a new subscription. */
+        void firstPageRead(Subscription subscription, int partition, long version);
+
+        /** Runs when a chunk is full or nothing is left, and no read is in flight. */
+        void chunkRead();
+    }
+
     RetainedSearch(
             ShardLimits limits,
             RetainedReads retainedReads,
             SystemTopics systemTopics,
             SubscribingClient connection,
-            RetainedBarrier barrier,
-            Runnable chunkRead) {
+            RetainedProgress progress,
+            Listener listener) {
         this.limits = limits;
         this.retainedReads = retainedReads;
         this.systemTopics = systemTopics;
         this.connection = connection;
-        this.barrier = barrier;
-        this.chunkRead = chunkRead;
+
+        this.listener = listener;
+        this.progress = progress;
     }
 
     /** Selects the subscriptions that get retained messages. */
@@ -156,6 +174,12 @@ final class RetainedSearch {
         }
     }
 
+    /** Selects the subscriptions whose search an earlier connection has begun. */
+    void resume(List<Subscription> subscriptions) {
+        toRead.addAll(subscriptions);
+        subscriptions.forEach(each -> replaced.add(each.filter()));
+    }
+
     /** Returns whether a subscription that gets retained messages has replaced one with the same filter. */
     boolean hasReplaced(Subscription subscription) {
         return replaced.contains(subscription.filter());
@@ -177,7 +201,8 @@ final class RetainedSearch {
         }
         int partition = plannedPartitions.nextSetBit(0);
         plannedPartitions.clear(partition);
-        return new RetainedRead(toRead.get(planned - 1), partition, "");
+        Subscription subscription = toRead.get(planned - 1);
+        return new RetainedRead(subscription, partition, progress.after(subscription.filter(), partition));
     }
 
     /** Reads the next chunk. */
@@ -191,7 +216,7 @@ final class RetainedSearch {
             retainedReads.read(read.partition, read.subscription.filter(), read.after, read);
         }
         if (reading == 0) {
-            chunkRead.run();
+            listener.chunkRead();
         }
     }
 
@@ -224,13 +249,12 @@ final class RetainedSearch {
         List<Message> messages = page.messages();
         emptyReads = messages.isEmpty() ? emptyReads + 1 : 0;
         for (int i = 0; i < messages.size(); i++) {
-            if (!systemTopics.publishes(messages.get(i).topic())) {
-                add(new FoundMessage(messages.get(i), read.subscription));
+            FoundMessage message = new FoundMessage(messages.get(i), read.subscription);
+            if (!systemTopics.publishes(messages.get(i).topic()) && progress.isOwed(message)) {
+                add(message);
             }
         }
-        if (!found.isEmpty() && connection.session().isOpen()) {
-            barrier.found();
-        }
+
         if (page.more()) {
             continued.addFirst(new RetainedRead(read.subscription, read.partition, page.after()));
         }

@@ -9,7 +9,6 @@ import io.covey.broker.runtime.ShardLimits;
 import io.covey.broker.shared.SharedMemberships;
 import io.covey.broker.spi.NodeSettings;
 import io.covey.broker.subscribe.RetainedSearch.FoundMessage;
-import io.covey.broker.waiting.OrderingBarrier;
 import io.covey.broker.waiting.PublishWait;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
@@ -37,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>respond</td><td>SUBACK is sent once. The chunk is delivered at the client's pace, or added to the persistent
  * session's queue. More is read when there is capacity</td></tr></table>
  */
-final class SubscribeFlow {
+final class SubscribeFlow implements RetainedSearch.Listener {
 
     private final ShardSubscriptions table;
     private final Lanes lanes;
@@ -49,6 +48,7 @@ final class SubscribeFlow {
     private final SubscribingClient connection;
     private final PublishPipeline pipeline;
     final RetainedBarrier barrier;
+    final RetainedProgress progress;
     private final int packetId;
     private final List<Subscription> requested;
 
@@ -62,6 +62,8 @@ final class SubscribeFlow {
     private int lookups;
     /** The number of live retained messages that had arrived when the SUBSCRIBE began. */
     private final long arrivalsBefore;
+
+    private final long begunMillis;
 
     private boolean answered;
     /** The Shared Subscriptions whose groups have rejected the client, with the reason. */
@@ -104,9 +106,11 @@ final class SubscribeFlow {
         this.memberships = memberships;
         this.connection = connection;
         this.pipeline = pipeline;
-        this.barrier = new RetainedBarrier(pipeline, owner);
-        this.search = new RetainedSearch(limits, retainedReads, systemTopics, connection, barrier, this::answer);
+        this.barrier = new RetainedBarrier(owner.loop, pipeline, owner, () -> owner.letOvertake(this));
+        this.progress = new RetainedProgress(lanes, connection);
+        this.search = new RetainedSearch(limits, retainedReads, systemTopics, connection, progress, this);
         this.arrivalsBefore = owner.arrivals();
+        this.begunMillis = owner.nowMillis();
         this.packetId = packetId;
         this.requested = subscriptions;
         this.subscriptions = subscriptions;
@@ -139,6 +143,26 @@ final class SubscribeFlow {
                 lookedUp(looked);
             });
         }
+    }
+
+    /** Continues the retained messages of an earlier connection's SUBSCRIBEs, without a SUBACK. Nothing waits for them. */
+    void resume(List<Result.RetainedCursor> cursors) {
+        overtaken = true;
+        barrier.release();
+        progress.resume(cursors);
+        search.resume(subscriptions);
+        Lane.RouteWaiter waiter = new Lane.RouteWaiter(
+                result -> {
+                    Result.SessionDescription session = ((Result.SessionDescribed) result).session();
+                    queued = session == null
+                            ? 0
+                            : session.queue().messages() - session.queue().inFlight();
+                },
+                () -> {
+                    answered = true;
+                    deliverDirectly();
+                });
+        connection.session().lane().submit(new Command.DescribeSession(connection.clientId()), true, waiter);
     }
 
     private void lookedUp(Runnable all) {
@@ -180,22 +204,23 @@ final class SubscribeFlow {
             joinGroups(); // a disconnected client joins when it reconnects
         }
         if (connection.persistent()) {
-            active = pipeline.holdBack(PublishWait.SUBSCRIPTION_STORE, OrderingBarrier.BUCKETS_MILLIS_MAX);
+            active = pipeline.holdBack(PublishWait.SUBSCRIPTION_STORE);
+            boolean withCursors = table.keepsCursors(connection);
             connection
                     .session()
                     .lane()
                     .submit(
                             new Command.Subscribe(
-                                    connection.clientId(), connection.session().epoch(), subscriptions),
+                                    connection.clientId(), connection.session().epoch(), subscriptions, withCursors),
                             true,
-                            new Lane.RouteWaiter(this::stored, this::routesLive));
+                            new Lane.RouteWaiter(result -> stored(result, withCursors), this::routesLive));
         } else {
             List<Boolean> existed = new ArrayList<>(subscriptions.size());
             for (Subscription subscription : subscriptions) {
                 existed.add(table.add(connection, subscription));
             }
             search.plan(subscriptions, existed);
-            active = pipeline.holdBack(PublishWait.ROUTES, OrderingBarrier.ROUTES_MILLIS_MAX);
+            active = pipeline.holdBack(PublishWait.ROUTES);
             table.announceRoutes(this::routesLive);
         }
     }
@@ -211,10 +236,10 @@ final class SubscribeFlow {
         }
     }
 
-    private void stored(Result result) {
+    private void stored(Result result, boolean withCursors) {
         Runnable atBucket = active;
         if (result instanceof Result.SubscriptionsChanged) {
-            active = pipeline.holdBack(PublishWait.ROUTES, OrderingBarrier.ROUTES_MILLIS_MAX);
+            active = pipeline.holdBack(PublishWait.ROUTES);
         }
         atBucket.run();
         if (!connection.session().isOpen()) {
@@ -227,6 +252,9 @@ final class SubscribeFlow {
             }
             joined.forEach(Runnable::run);
             search.plan(subscriptions, changed.existed());
+            if (withCursors) {
+                progress.begin(subscriptions, changed.existed());
+            }
             table.announceRoutes(this::routesLive);
         } else if (result instanceof Result.QuotaExceeded) {
             subscriptions.forEach(subscription -> memberships.leave(subscription.filter()));
@@ -241,12 +269,25 @@ final class SubscribeFlow {
     private void routesLive() {
         awaitingRoutes--;
         if (awaitingRoutes == 0) {
+            progress.routesLive(owner.nowMillis());
             if (connection.session().isOpen() && search.hasMoreToRead()) {
                 barrier.searching();
             }
             search.read();
             active.run();
         }
+    }
+
+    @Override
+    public void firstPageRead(Subscription subscription, int partition, long version) {
+        if (version != 0) {
+            owner.read(new ReadVersion(subscription.filter(), partition, version, begunMillis));
+        }
+    }
+
+    @Override
+    public void chunkRead() {
+        answer();
     }
 
     /** Returns whether reads of retained messages are in flight. */
@@ -270,7 +311,7 @@ final class SubscribeFlow {
 
     /** Returns whether this SUBSCRIBE has one of the filters. */
     boolean hasAny(Set<String> filters) {
-        return requested.stream().anyMatch(each -> filters.contains(each.filter()));
+        return !progress.isResumed() && requested.stream().anyMatch(each -> filters.contains(each.filter()));
     }
 
     boolean hasOneFilter() {
@@ -297,7 +338,7 @@ final class SubscribeFlow {
                 .lane()
                 .submit(
                         new Command.EnqueueRetained(
-                                connection.clientId(), connection.session().epoch(), items),
+                                connection.clientId(), connection.session().epoch(), items, progress.takeAdvanced()),
                         true,
                         this::deliver);
     }
@@ -305,12 +346,17 @@ final class SubscribeFlow {
     private List<Command.EnqueueRetained.Item> takeQueued() {
         List<Command.EnqueueRetained.Item> items = new ArrayList<>();
         long bytes = 0;
+        boolean full = false; // a cursor must not pass a message that has to wait
         for (int i = search.size(); i > 0; i--) {
             FoundMessage next = search.take();
-            if (next.qos() == QoS.AT_MOST_ONCE
-                    || !fitsQueue(items.size(), bytes + next.message().sizeBytes())) {
+            boolean direct = next.qos() == QoS.AT_MOST_ONCE;
+            full |= !direct && !fitsQueue(items.size(), bytes + next.message().sizeBytes());
+            if (direct || full) {
                 search.add(next);
-            } else if (isWanted(next)) {
+                continue;
+            }
+            progress.pass(next);
+            if (isWanted(next)) {
                 // unlessOutdated: the queue may hold a newer value that this shard has not seen.
                 items.add(new Command.EnqueueRetained.Item(
                         next.message(), next.qos(), true, next.subscriptionIds(), true)); // [MQTT-3.3.1-8]
@@ -323,8 +369,12 @@ final class SubscribeFlow {
     }
 
     private boolean isWanted(FoundMessage found) {
-        return owner.wantsRetained(
-                found.message(), found.subscription(), arrivalsBefore, search.hasReplaced(found.subscription()));
+        return progress.isOwed(found)
+                && owner.wantsRetained(
+                        found.message(),
+                        found.subscription(),
+                        arrivalsBefore,
+                        search.hasReplaced(found.subscription()));
     }
 
     /**
@@ -392,10 +442,15 @@ final class SubscribeFlow {
         if (search.isReading() || enqueuing || !answered) {
             return;
         }
-        if (connection.hasLeft()) {
+        if (connection.hasLeft() || progress.isCancelled()) {
             owner.done(this);
             return;
         }
+        sendFound();
+        barrier.setWaitsForClient(!search.isReading() && !enqueuing);
+    }
+
+    private void sendFound() {
         while (search.size() > 0 && connection.session().isOpen()) {
             FoundMessage next = search.first();
             if (connection.persistent() && next.qos() != QoS.AT_MOST_ONCE) {
@@ -414,6 +469,9 @@ final class SubscribeFlow {
             }
         }
         if (!search.hasMoreToRead()) {
+            if (search.size() == 0) {
+                progress.finish();
+            }
             owner.done(this);
         } else if (queueHasCapacity(queued)) {
             search.read();

@@ -38,6 +38,7 @@ public final class ResultCodec {
     private static final int PREPARED = 4;
     private static final int WITH_USER = 8;
     private static final int WITHHOLDS = 16;
+    private static final int WITH_CURSORS = 32;
 
     private ResultCodec() {}
 
@@ -88,6 +89,7 @@ public final class ResultCodec {
             case SESSION_LIST -> writeSessionList(out, (Result.SessionList) result);
             case TENANT_LETTERS_PURGED -> writeLettersPurged(out, (Result.TenantLettersPurged) result);
             case MOVE_STARTED -> writeMoveStarted(out, (Result.MoveStarted) result);
+            case UNFINISHED_FLOWS -> writeFlows(out, (Result.UnfinishedFlows) result);
             case SESSIONS_DELETED -> writeSessionsDeleted(out, (Result.SessionsDeleted) result);
             case SUBSCRIPTION_LIST -> writeSubscriptionList(out, (Result.SubscriptionList) result);
             case QUEUE_CONTENTS -> writeQueueContents(out, (Result.QueueContents) result);
@@ -113,6 +115,9 @@ public final class ResultCodec {
         }
         if (result instanceof Result.RetainedStored stored && stored.shapesVersion() != 0) {
             return ResultType.STORED_WITH_SHAPES_TAG;
+        }
+        if (result instanceof Result.RetainedPages pages && pages.version() != 0) {
+            return ResultType.PAGES_WITH_VERSION_TAG;
         }
         return result instanceof Result.Reconciled reconciled
                         && !reconciled.waiting().isEmpty()
@@ -179,10 +184,14 @@ public final class ResultCodec {
             case TENANT_LETTERS_PURGED -> new Result.TenantLettersPurged(in.varInt(), in.varInt(), in.varLong());
             case MOVE_STARTED ->
                 new Result.MoveStarted(in.bool(), in.varInt(), in.bool(), in.bool() ? OutboxEntry.read(in) : null);
+            case UNFINISHED_FLOWS -> new Result.UnfinishedFlows(in.varLong(), in.varLong());
             case SESSIONS_DELETED -> new Result.SessionsDeleted(in.varInt(), in.bool());
             case SUBSCRIPTION_LIST -> readSubscriptionList(in);
             case QUEUE_CONTENTS -> readQueueContents(in);
-            case RETAINED_PAGES -> new Result.RetainedPages(ListCodec.read(in, ResultCodec::readPage));
+            case RETAINED_PAGES ->
+                new Result.RetainedPages(
+                        ListCodec.read(in, ResultCodec::readPage),
+                        tag == ResultType.PAGES_WITH_VERSION_TAG ? in.varLong() : 0);
             case QUEUES_LOADED -> new Result.QueuesLoaded(ListCodec.read(in, ResultCodec::readConsumer));
             case DELAYED_CANCELLED -> new Result.DelayedCancelled(in.varInt());
             case RANKED -> new Result.Ranked(in.varInt(), ListCodec.read(in, RankedCodec::readItem));
@@ -207,6 +216,10 @@ public final class ResultCodec {
             entry.write(out);
         }
         return out;
+    }
+
+    private static ByteWriter writeFlows(ByteWriter out, Result.UnfinishedFlows flows) {
+        return out.varLong(flows.fromSequence()).varLong(flows.toSequence());
     }
 
     private static ByteWriter writeRanked(ByteWriter out, Result.Ranked ranked) {
@@ -455,7 +468,7 @@ public final class ResultCodec {
 
     private static ByteWriter writeRetainedPages(ByteWriter out, Result.RetainedPages found) {
         ListCodec.write(found.pages(), ResultCodec::writePage, out);
-        return out;
+        return found.version() == 0 ? out : out.varLong(found.version());
     }
 
     private static ByteWriter writeAdminChanges(ByteWriter out, Result.AdminChanges changes) {
@@ -478,7 +491,8 @@ public final class ResultCodec {
         out.varLong(opened.epoch()).varLong(opened.incarnation());
         out.u8((opened.sessionPresent() ? SESSION_PRESENT : 0)
                 | (opened.parkedBelow() != 0 ? WITH_PARKED : 0)
-                | (withheld != null ? WITHHOLDS : 0));
+                | (withheld != null ? WITHHOLDS : 0)
+                | (opened.cursors().isEmpty() ? 0 : WITH_CURSORS));
         ListCodec.write(opened.predecessors(), (writer, predecessor) -> predecessor.write(writer), out);
         ListCodec.write(opened.entries(), ResultCodec::writeEntry, out);
         out.varLong(opened.nextSequence());
@@ -488,7 +502,13 @@ public final class ResultCodec {
         if (opened.parkedBelow() != 0) {
             out.varLong(opened.parkedBelow());
         }
-        return withheld == null ? out : withheld.write(out);
+        if (withheld != null) {
+            withheld.write(out);
+        }
+        if (!opened.cursors().isEmpty()) {
+            ListCodec.write(opened.cursors(), Result.RetainedCursor::write, out);
+        }
+        return out;
     }
 
     private static Result readOpened(ByteReader in, int format) {
@@ -506,7 +526,8 @@ public final class ResultCodec {
                 ListCodec.read(in, Subscription::read),
                 ListCodec.read(in, ResultCodec::readProgress),
                 (flags & WITH_PARKED) == 0 ? 0 : in.varLong(),
-                (flags & WITHHOLDS) == 0 ? null : Result.WithheldState.read(in));
+                (flags & WITHHOLDS) == 0 ? null : Result.WithheldState.read(in),
+                (flags & WITH_CURSORS) == 0 ? List.of() : ListCodec.read(in, Result.RetainedCursor::read));
     }
 
     private static void writeProgress(ByteWriter out, Result.ShareProgress progress) {

@@ -14,6 +14,7 @@ import io.covey.protocol.Delivery;
 import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
+import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.RoutePage;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.Subscription;
@@ -84,6 +85,7 @@ public sealed interface Result {
      * @param parkedBelow the sequences from {@code nextSequence} up to this one follow later, and earlier connections
      *     may have sent them; 0 if there are none
      * @param withheld the state of the withheld messages, or null if there are none
+     * @param cursors the subscriptions whose retained messages are not all queued yet
      */
     record SessionOpened(
             long epoch,
@@ -96,9 +98,10 @@ public sealed interface Result {
             List<Subscription> subscriptions,
             List<ShareProgress> shares,
             long parkedBelow,
-            @Nullable WithheldState withheld)
+            @Nullable WithheldState withheld,
+            List<RetainedCursor> cursors)
             implements Result {
-        /** Creates the result for a session without withheld messages; see {@link Command.Withhold}. */
+        /** Creates the result for a session that has no withheld messages, and awaits no retained ones. */
         public SessionOpened(
                 long epoch,
                 long incarnation,
@@ -121,7 +124,8 @@ public sealed interface Result {
                     subscriptions,
                     shares,
                     parkedBelow,
-                    null);
+                    null,
+                    List.of());
         }
 
         /** Creates the result for a session without Shared Subscriptions. */
@@ -154,8 +158,43 @@ public sealed interface Result {
     }
 
     /**
+     * How far the retained messages of a persistent session's new subscription are queued.
+     *
+     * @param untilMillis a message that is published later reaches the queue as a live one
+     * @param lastTopics the last topic that is done in each partition that has begun
+     */
+    record RetainedCursor(String filter, long untilMillis, List<String> lastTopics) {
+        /** Returns whether a subscription gets retained messages through its session's queue. */
+        public static boolean isNeeded(Subscription subscription, boolean existed) {
+            return subscription.qos() != QoS.AT_MOST_ONCE
+                    && !TopicFilters.isShared(subscription.filter())
+                    && (subscription.retainHandling() == 0 || (subscription.retainHandling() == 1 && !existed));
+        }
+
+        /** Returns the estimated heap size. */
+        public long sizeBytes() {
+            return 160
+                    + 2L * filter.length()
+                    + lastTopics.stream()
+                            .mapToLong(topic -> 48 + 2L * topic.length())
+                            .sum();
+        }
+
+        public static void write(ByteWriter out, RetainedCursor cursor) {
+            ListCodec.write(
+                    cursor.lastTopics,
+                    ByteWriter::string,
+                    out.string(cursor.filter).i64(cursor.untilMillis));
+        }
+
+        public static RetainedCursor read(ByteReader in) {
+            return new RetainedCursor(in.string(), in.i64(), ListCodec.read(in, ByteReader::string));
+        }
+    }
+
+    /**
      * The result of {@link Command.OpenSession} if the session is connected on another shard. That connection must
-     * close and report its disconnect before the sender retries.
+     * close and report its disconnect before the sender retries. See also {@link Command.OpenSession#UNCONFIRMED}.
      *
      * @param shard the shard that has the connection
      * @param epoch the connection's epoch
@@ -512,8 +551,14 @@ public sealed interface Result {
      *
      * @param pages one page for each read that was served, in order, together about the size of one full page. The
      *     sender must resend the remaining reads
+     * @param version that of the latest {@link RetainedStored} that the pages reflect, or 0 if it is unknown
      */
-    record RetainedPages(List<RetainedPage> pages) implements MaintenanceResult {
+    record RetainedPages(List<RetainedPage> pages, long version) implements MaintenanceResult {
+        /** Creates the result of a bucket before {@code FormatVersion.RETAINED_VERSIONS}. */
+        public RetainedPages(List<RetainedPage> pages) {
+            this(pages, 0);
+        }
+
         @Override
         public ResultType type() {
             return ResultType.RETAINED_PAGES;
@@ -802,6 +847,21 @@ public sealed interface Result {
         @Override
         public Result placeholder() {
             return this;
+        }
+    }
+
+    /**
+     * The result of {@link MaintenanceCommand.ReadFlows}: the sequences whose Packet Identifiers the client may still
+     * reserve. The range is empty unless one of them belongs to a QoS 2 message.
+     *
+     * @param toSequence exclusive
+     */
+    record UnfinishedFlows(long fromSequence, long toSequence) implements MaintenanceResult {
+        public static final UnfinishedFlows NONE = new UnfinishedFlows(0, 0);
+
+        @Override
+        public ResultType type() {
+            return ResultType.UNFINISHED_FLOWS;
         }
     }
 

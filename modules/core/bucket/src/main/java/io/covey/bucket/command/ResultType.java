@@ -50,6 +50,7 @@ public enum ResultType {
     SESSIONS_DELETED(98),
     TENANT_LETTERS_PURGED(121),
     MOVE_STARTED(122),
+    UNFINISHED_FLOWS(56),
     SUBSCRIPTION_LIST(99),
     QUEUE_CONTENTS(100),
     RETAINED_PAGES(101),
@@ -67,6 +68,9 @@ public enum ResultType {
     /** The tag of a {@link #RETAINED_STORED} result whose rejection has deleted the old value. */
     public static final int DELETED_OLD_TAG = 25;
 
+    /** The tag of a {@link #RETAINED_PAGES} that has a version. */
+    public static final int PAGES_WITH_VERSION_TAG = 55;
+
     /** The tag of a {@link #RECONCILED} that lists waiting sessions. */
     public static final int RECONCILED_WITH_WAITS_TAG = 24;
 
@@ -82,6 +86,7 @@ public enum ResultType {
         register(USAGES_WITH_SHARED_TAG, TENANT_USAGES);
         register(STORED_WITH_SHAPES_TAG, RETAINED_STORED);
         register(DELETED_OLD_TAG, RETAINED_STORED);
+        register(PAGES_WITH_VERSION_TAG, RETAINED_PAGES);
         register(RECONCILED_WITH_WAITS_TAG, RECONCILED);
     }
 

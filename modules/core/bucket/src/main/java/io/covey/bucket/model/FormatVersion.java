@@ -21,8 +21,14 @@ public final class FormatVersion {
     /** A stronger hash of the same password may replace a user's hash. Earlier nodes would disconnect its clients. */
     public static final int REHASHED_PASSWORDS = 15;
 
+    /** A CONNECT that could harm an offline session is applied only after its shard has confirmed it. */
+    public static final int CONFIRMED_CONNECTS = 15;
+
     /** A purge can end at the messages that its preview has counted, and operators can page queues and read delayed payloads. */
     public static final int BOUNDED_PURGES = 15;
+
+    /** A session that moves into a tenant keeps the Packet Identifiers of its unfinished QoS 2 flows. */
+    public static final int ADOPTED_FLOWS = 15;
 
     /** The optional sections of a snapshot have small tags and an end tag. */
     public static final int TAGGED_SECTIONS = 15;
@@ -35,6 +41,12 @@ public final class FormatVersion {
 
     /** Nodes announce a shortage of space, measure the receivers of a publish, and name the queues to evict from memory. */
     public static final int FAIR_QUEUES = 15;
+
+    /** A persistent session records how far the retained messages of its new subscriptions are queued. */
+    public static final int RETAINED_CURSORS = 15;
+
+    /** Retained reads and retained wills carry the version of the retained store. */
+    public static final int RETAINED_VERSIONS = 15;
 
     /** A shard can ask the shards of other nodes to pause the publishers of its slow consumers. */
     public static final int FULL_QUEUES = 15;

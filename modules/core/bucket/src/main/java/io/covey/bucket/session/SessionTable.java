@@ -49,6 +49,7 @@ public final class SessionTable {
     private final Outbox outbox;
     private final EventRecorder events;
     private final SupersededConnections predecessors;
+    private final RetainedCursors cursors;
     private final SessionStore sessions;
     private final SessionSchedule schedule;
     private final AudienceMembership membership;
@@ -88,6 +89,7 @@ public final class SessionTable {
         this.scan = new OldestMessageScan(sessions);
         this.events = new EventRecorder(eventLog, sessions::peek);
         this.predecessors = new SupersededConnections(memoryAccount);
+        this.cursors = new RetainedCursors(memoryAccount);
 
         this.membership = new AudienceMembership(memoryAccount, index, sessions.audiences(), sessions);
         this.withheld = new WithheldQueues(memoryAccount, this);
@@ -107,6 +109,10 @@ public final class SessionTable {
 
     public SessionStore store() {
         return sessions;
+    }
+
+    public RetainedCursors cursors() {
+        return cursors;
     }
 
     public EventRecorder events() {
@@ -208,7 +214,8 @@ public final class SessionTable {
                 durable == null ? List.of() : durable.subscriptions(),
                 durable == null ? List.of() : durable.progress(),
                 durable == null ? 0 : durable.queue().parkedBelow(),
-                withheldState);
+                withheldState,
+                continued == null ? List.of() : cursors.of(open.clientId()));
     }
 
     /**
@@ -302,13 +309,20 @@ public final class SessionTable {
     }
 
     /**
-     * Arbitrates a takeover. Returns {@link Result.ConnectedElsewhere} if another shard must close its connection first,
-     * {@link Result.Fenced} if a later CONNECT has won the session, or null if the CONNECT may proceed.
+     * Arbitrates a takeover. Returns {@link Result.ConnectedElsewhere} if another shard must close its connection first
+     * or the sender must confirm the CONNECT, {@link Result.Fenced} if a later CONNECT has won the session, or null if
+     * the CONNECT may proceed.
      */
     private @Nullable Result arbitrateTakeover(SessionState present, Command.OpenSession open) {
         ShardAddress owner = present.owner();
-        if (open.ticket() == Command.OpenSession.NO_TICKET && owner != null && !owner.equals(open.owner())) {
+        boolean unconfirmed = open.ticket() == Command.OpenSession.UNCONFIRMED;
+        if ((unconfirmed || open.ticket() == Command.OpenSession.NO_TICKET)
+                && owner != null
+                && !owner.equals(open.owner())) {
             return new Result.ConnectedElsewhere(owner, present.epoch(), ++lastEpoch);
+        }
+        if (unconfirmed && owner == null && present.mayBeHarmedBy(open)) { // [per-client ordering]
+            return new Result.ConnectedElsewhere(open.owner(), present.epoch(), ++lastEpoch);
         }
         return open.ticket() > Command.OpenSession.NO_TICKET && open.ticket() < present.ticket()
                 ? EmptyResults.FENCED
@@ -639,6 +653,7 @@ public final class SessionTable {
                     .drops()
                     .reportEnd(cause, cause == DropReport.Cause.SESSION_EXPIRED ? session.expirySeconds() : 0);
             durable.clear(index);
+            cursors.removeAll(session.clientId());
         }
         session.unaccount(memoryAccount);
     }

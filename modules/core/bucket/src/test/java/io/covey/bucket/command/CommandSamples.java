@@ -63,6 +63,12 @@ final class CommandSamples extends Samples<Command> {
         add(new Command.CompleteTakeover("c", 301));
         add(new Command.PrepareSession("c", 301, "u", SUBSCRIPTIONS));
         add(new Command.Subscribe("c", 301, SUBSCRIPTIONS));
+        add("cursors", new Command.Subscribe("c", 301, SUBSCRIPTIONS, true));
+        add(
+                "cursors",
+                new Command.EnqueueRetained(
+                        "c", 301, List.of(), List.of(new Result.RetainedCursor("a/#", 302, List.of("a/b")))));
+        add(new Command.FinishRetained("c", 301, List.of("a/#")));
         Subscription separate = new Subscription("a", QoS.AT_LEAST_ONCE, false, true, 1, 0, true, true);
         add("options", new Command.Subscribe("c", 301, List.of(SUBSCRIPTIONS.get(0), separate)));
         add(new Command.Unsubscribe("c", 301, List.of("a", "b")));
@@ -222,6 +228,8 @@ final class CommandSamples extends Samples<Command> {
         add(new MaintenanceCommand.AppendMoved(
                 "d", List.of(new SpilledEntry(message, 6, new int[] {301}, 0)), DeduplicationId.ofOutbox(3, 303, 302)));
         add(new MaintenanceCommand.FinishMove(301, true));
+        add(new MaintenanceCommand.ReadFlows("c"));
+        add(new MaintenanceCommand.ContinueFlows("d", 301, 302));
         add(new MaintenanceCommand.IndexRetained());
         add(new MaintenanceCommand.TrimTenant("acme", 301, 302));
         add(new MaintenanceCommand.DeleteTenant("acme"));

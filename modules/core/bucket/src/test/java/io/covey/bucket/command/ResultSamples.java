@@ -58,6 +58,20 @@ final class ResultSamples extends Samples<Result> {
         add(new Result.QuotaExceeded(QuotaReason.SESSIONS));
         add(new Result.SessionOpened(301, 302, false, List.of(), List.of(), 303, List.of(), List.of()));
         add(
+                "cursors",
+                new Result.SessionOpened(
+                        301,
+                        302,
+                        true,
+                        List.of(),
+                        List.of(),
+                        303,
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        304,
+                        List.of(new Result.RetainedCursor("a/#", 305, List.of("a/b")))));
+        add(
                 "parked",
                 new Result.SessionOpened(
                         301,
@@ -146,6 +160,7 @@ final class ResultSamples extends Samples<Result> {
                 "c", "d", List.of(new SpilledEntry(message, 6, new int[] {305}, 0)), List.of(306L));
         add(new Result.MoveStarted(true, 307, false, new OutboxEntry(302, 301, move)));
         add("empty", new Result.MoveStarted(true, 0, false, null));
+        add(new Result.UnfinishedFlows(301, 302));
         for (OutboxEffect effect : List.of(
                 will,
                 move,
@@ -162,6 +177,7 @@ final class ResultSamples extends Samples<Result> {
 
     private void maintenance() {
         add(new Result.RetainedPages(List.of(new Result.RetainedPage(List.of(message), false, "t"))));
+        add("version", new Result.RetainedPages(List.of(), 301));
         add(new Result.RoutesRead(
                 new RoutePage(RoutePage.Kind.LISTING, 301, 302, -303, 304, List.of(new ShardRoute("a", 1)))));
         List<TenantUsage> usages = List.of(new TenantUsage("acme", 302, 303, 304, 305, 306, 307));

@@ -15,7 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Records what clients sent and received. {@link SubscriptionChecker} checks subscriptions, {@link WillChecker} wills,
@@ -84,9 +83,6 @@ public final class History {
         boolean arrived;
 
         long acknowledgedMicros = NEVER;
-
-        @Nullable
-        SimulatedProcess acknowledgedBy;
 
         private Published(
                 PublishKey key, int index, QoS qos, boolean expires, boolean reportsRejections, long nowMicros) {
@@ -181,15 +177,15 @@ public final class History {
         find(key).unordered = true;
     }
 
-    /** Records a PUBACK or the first PUBREC from the given node incarnation. */
-    public void acknowledged(PublishKey key, SimulatedProcess by) {
+    /** Records a PUBACK or the first PUBREC. */
+    public void acknowledged(PublishKey key) {
         Published message = published.get(key);
         if (message == null) {
             throw new InvariantViolated("acknowledgement for a message that was never published: " + key);
         }
         if (!message.isAcknowledged()) {
             message.acknowledgedMicros = events.nowMicros();
-            message.acknowledgedBy = by;
+
             acknowledged.add(message);
         }
     }

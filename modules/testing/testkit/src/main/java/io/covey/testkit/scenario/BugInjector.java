@@ -413,7 +413,8 @@ public final class BugInjector {
                 opened.subscriptions(),
                 opened.shares(),
                 opened.parkedBelow(),
-                opened.withheld());
+                opened.withheld(),
+                opened.cursors());
     }
 
     public void applied(Batch batch, BatchResult result) {
