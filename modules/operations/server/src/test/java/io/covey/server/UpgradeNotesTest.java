@@ -25,6 +25,10 @@ class UpgradeNotesTest {
             textBlock =
                     """
 storage.sync-interval=10s | storage.durability=os | storage.durability now
+storage.max-size=1GiB | mqtt.memory-overflow=drop-longest-absent | mqtt.memory-overflow now
+mqtt.queue.bytes=1MiB | mqtt.queue.overflow=drop-newest | mqtt.queue.overflow now
+access.rules=allow all | access.denied-delivery=drop | keep the queued messages
+validations.v.topics=a | validations.v.mqtt3-action=drop | invalid MQTT 3 messages
 mqtt.queue.transient-messages=100 | mqtt.queue.overflow=drop-newest | is now disconnected
 auth.password-file=p | auth.bind-sessions=true | auth.bind-sessions now
 auth.password-file=p | access.rules=allow all | clients without rules

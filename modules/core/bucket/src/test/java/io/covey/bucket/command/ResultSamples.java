@@ -70,6 +70,7 @@ final class ResultSamples extends Samples<Result> {
                         List.of(),
                         List.of(),
                         304,
+                        null,
                         List.of(new Result.RetainedCursor("a/#", 305, List.of("a/b")))));
         add(
                 "parked",
@@ -88,7 +89,8 @@ final class ResultSamples extends Samples<Result> {
         add(
                 "withholds",
                 new Result.SessionOpened(
-                        301, 302, true, List.of(), List.of(), 303, List.of(), List.of(), List.of(), 0, withheld));
+                        301, 302, true, List.of(), List.of(), 303, List.of(), List.of(), List.of(), 0, withheld,
+                        List.of()));
         add(new Result.Withheld(List.of(301L), withheld, true, new Result.Dispatched(List.of(), 303, 304)));
         add(new Result.ConnectedElsewhere(SHARD, 301, 302));
         add(new Result.SessionPrepared(true, false));

@@ -272,9 +272,9 @@ class ServerSettingsTest {
                 to("mqtt.memory-limit", "9000000", ServerSettings::bucketMemoryBytes, 9_000_000L),
                 to(
                         "mqtt.memory-overflow",
-                        "refuse",
+                        "drop-longest-absent",
                         s -> s.sessionMaintenance(lost -> {}).evicts(),
-                        false),
+                        true),
                 to("mqtt.bucket.bytes", "2000000", s -> s.buckets().bucketBytesMax(), 2_000_000L));
     }
 

@@ -58,7 +58,7 @@ export const COMPONENT_TEXTS = {
   disk_stalled: (it) => described(it, t('findings.diskStalled', values(it))),
   disk_slow: (it) => described(it, t('findings.diskSlow', values(it))),
   data_quarantined: (it) => described(it, t('findings.dataQuarantined', values(it))),
-  blocking_queue: (it) => ({title: t(it.severity === 'critical' ? 'findings.queueBlocks' : 'findings.queueWillBlock', values(it)),
+  blocking_queue: (it) => ({title: it.severity === 'critical' ? t('findings.queueBlocks', values(it)) : t('findings.queueWillBlock', values(it)),
     text: html`${language === 'en' && html`<${Said} text=${it.message} max=${600} />. `}${t('findings.drainOrDelete')}
       ${it.detail && html` <code>${it.detail}</code>`}`}),
   storage_full: (it) => described(it, t('findings.storageFull', values(it))),
