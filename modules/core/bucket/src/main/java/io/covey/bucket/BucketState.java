@@ -206,6 +206,7 @@ public final class BucketState {
             events.mute(issuer.mayStemFromEvent());
             memoryAccount.setAppendsReceipt(issuer == Issuer.RECEIPT);
             memoryAccount.setFromOutbox(issuer.isOutbox());
+            memoryAccount.setAccepted(issuer == Issuer.OUTBOX);
         }
     }
 
@@ -215,6 +216,7 @@ public final class BucketState {
             events.mute(false);
             memoryAccount.setAppendsReceipt(false);
             memoryAccount.setFromOutbox(false);
+            memoryAccount.setAccepted(false);
         }
     }
 
@@ -247,6 +249,13 @@ public final class BucketState {
         return result;
     }
 
+    private Result enqueueRetained(Command.EnqueueRetained enqueue, long nowMillis) {
+        memoryAccount.setAccepted(true);
+        Result result = queues.enqueue(enqueue, nowMillis);
+        memoryAccount.setAccepted(false);
+        return result;
+    }
+
     private Result reportOutcome(EventCommand.ReportOutcome report, long nowMillis) {
         setOrigin(report.origin());
         Result result = queues.report(report, nowMillis);
@@ -263,7 +272,7 @@ public final class BucketState {
             case CLOSE_SESSION -> sessions.close((Command.CloseSession) command, nowMillis);
             case SUBSCRIBE -> connections.subscribe((Command.Subscribe) command, nowMillis);
             case UNSUBSCRIBE -> connections.unsubscribe((Command.Unsubscribe) command, nowMillis);
-            case ENQUEUE_RETAINED -> queues.enqueue((Command.EnqueueRetained) command, nowMillis);
+            case ENQUEUE_RETAINED -> enqueueRetained((Command.EnqueueRetained) command, nowMillis);
             case FETCH -> queues.fetch((Command.Fetch) command, nowMillis);
             case WITHHOLD -> sessions.withheld().withhold((Command.Withhold) command, nowMillis);
             case RECEIVE_QOS2 -> connections.receive((Command.ReceiveQos2) command);

@@ -555,7 +555,7 @@ public final class ModelBucket {
         }
         boolean replaces =
                 limits.queueOverflow() == QueueOverflow.DROP_OLDEST && session.queue.size() > session.handed();
-        if (isFull(session)) {
+        if (isFull(session) && limits.queueOverflow() != QueueOverflow.REFUSE) {
             session.droppedByLimit++;
             if (!replaces) {
                 return null;

@@ -19,9 +19,8 @@ public final class DelayedPublishKeys {
             .integer(100_000, 1, 100_000_000);
 
     public static final Key<Duration> RETRY_TIMEOUT = KEYS.define("mqtt.delayed.retry-timeout")
-            .describe(
-                    "for how long after it became due a delayed message is retried if a full queue or a retained limit"
-                            + " rejects it")
+            .describe("until the cluster has format version 15: for how long after it became due a delayed message is"
+                    + " retried if a full queue or a retained limit rejects it")
             .tuning()
             .duration(Unit.SECONDS, 60, 0, 86_400);
 

@@ -228,6 +228,12 @@ public final class ClusterSimulation {
             disturbances.addDegradedHost();
         }
         hosts.form(scenario.hosts() - (scenario.has(Scenario.Feature.GROWTH) ? 1 : 0));
+        if (tampering == Tampering.NONE
+                && addOn == SimulationAddOn.NONE
+                && scenario.rejectsPublishes()
+                && !hosts.grid().releases().isMixed()) { // format 14 drops them
+            population.overfillQueues();
+        }
         if (tampering == Tampering.NONE ? SimulatedEventReader.isPartOf(seed) : tampering.concernsEvents()) {
             population.readEvents();
         }

@@ -14,6 +14,7 @@ import io.covey.broker.tenant.TenantResource;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.model.Will;
 import io.covey.connection.Connection;
@@ -423,8 +424,9 @@ public final class SessionOpener {
     }
 
     private void take(Result result) {
-        if (result instanceof Result.QuotaExceeded) {
+        if (result instanceof Result.QuotaExceeded exceeded) {
             client.finish();
+            refusal = describe(exceeded.quotaReason());
             refuse(ReasonCode.QUOTA_EXCEEDED);
         } else if (result instanceof Result.BoundToOtherUser) {
             client.finish();
@@ -446,6 +448,14 @@ public final class SessionOpener {
         } else {
             throw new IllegalStateException("unexpected result for OpenSession: " + result);
         }
+    }
+
+    private static String describe(QuotaReason exceeded) {
+        return switch (exceeded) {
+            case RETAINED_BYTES -> "no memory is left for the client's retained will; see `covey status`";
+            case QUEUE -> "the client's earlier wills wait for a full or stalled node; see `covey status`";
+            default -> "";
+        };
     }
 
     // Earlier and later connections of the client id.

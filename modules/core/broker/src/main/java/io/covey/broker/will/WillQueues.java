@@ -18,6 +18,8 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.Will;
 import io.covey.protocol.Identity;
 import io.covey.routing.ShardAddress;
@@ -150,7 +152,7 @@ public final class WillQueues implements PendingWills {
         return queue == null ? null : queue.waiting();
     }
 
-    /** The wills of one client, which cannot retry them. The next will gets a new queue once all are dispatched. */
+    /** The wills of one client. The next will gets a new queue once all are dispatched, unless one is retried. */
     private final class ClientQueue extends InternalPublisher {
         private final String clientId;
 
@@ -165,8 +167,15 @@ public final class WillQueues implements PendingWills {
         /** True only while the result of a lookup is handled, which has shown that no other shard has the client. */
         private boolean lookedUp;
 
+        /** Whether a full node or partition has rejected a will. Its later attempts stay on this shard. */
+        private boolean retrying;
+
         ClientQueue(String clientId) {
-            super(WillQueues.this.context, RejectionPolicy.DROP);
+            super(
+                    WillQueues.this.context,
+                    WillQueues.this.context.status().hasFormat(FormatVersion.ACCEPTED_MESSAGES)
+                            ? RejectionPolicy.RETRY_IN_ORDER
+                            : RejectionPolicy.DROP);
             this.clientId = clientId;
         }
 
@@ -190,9 +199,35 @@ public final class WillQueues implements PendingWills {
         }
 
         private void closeIfEmpty() {
-            if (!hasQueued()) {
+            if (!hasQueued() && !retrying) {
                 queues.remove(clientId, this);
             }
+        }
+
+        @Override
+        protected boolean retries(Publication will, QuotaReason rejection) {
+            boolean full = rejection == QuotaReason.NODE || rejection == QuotaReason.BUCKET;
+            if (!full || will.message.isExpired(context.nowMillis())) {
+                return false;
+            }
+            retrying = true;
+            queues.putIfAbsent(clientId, this); // [message ordering]
+            return true;
+        }
+
+        @Override
+        protected boolean mayRetry() {
+            if (context.status().isStopping()) {
+                queues.remove(clientId, this);
+                List.copyOf(due.values()).forEach(will -> will.left.run()); // they stay in their outbox
+                return false;
+            }
+            return true;
+        }
+
+        @Override
+        protected void idle() {
+            queues.remove(clientId, this);
         }
 
         @Override
@@ -201,7 +236,7 @@ public final class WillQueues implements PendingWills {
             boolean isDelayed = ageMillis > DELAYED_MILLIS && ageMillis < LEFT_MILLIS_MAX;
             // A connection here that waits for the will makes the lookup moot, and the client's bucket may be
             // unavailable.
-            if (lookedUp || wills.isAwaited(clientId) || !(lookupPending || isDelayed)) {
+            if (lookedUp || retrying || wills.isAwaited(clientId) || !(lookupPending || isDelayed)) {
                 return null;
             }
             lookUp();
@@ -223,7 +258,7 @@ public final class WillQueues implements PendingWills {
             }
             Result.SessionDescription session = ((Result.SessionDescribed) result).session();
             ShardAddress owner = session == null ? null : session.owner();
-            if (owner == null || owner.equals(self) || wills.isAwaited(clientId)) {
+            if (retrying || owner == null || owner.equals(self) || wills.isAwaited(clientId)) {
                 lookedUp = true;
                 resume();
                 lookedUp = false;

@@ -8,7 +8,6 @@ import io.covey.broker.TestCluster;
 import io.covey.broker.spi.NodeSettings;
 import io.covey.bucket.command.DelayedCommand;
 import io.covey.bucket.model.BucketLimits;
-import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.settings.DelayedSettings;
@@ -183,9 +182,8 @@ class DelayedPublishTest {
         assertThat(node.events.lost).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aRejectedMessageIsRetriedUntilTheTimeout(boolean drained) {
+    @Test
+    void aFullQueueTakesTheMessagesThatAreDue() {
         cluster = new TestCluster(BucketLimits.DEFAULT.withQueues(1, 1 << 20, QueueOverflow.REFUSE));
         TestCluster.TestNode node = start(new DelayedSettings(true, 100, 10));
         TestClient live = subscriber(node, "live", 0, "t");
@@ -193,15 +191,13 @@ class DelayedPublishTest {
         TestClient publisher = node.client().connect("p", true, 0);
         List.of("1", "2", "3").forEach(payload -> publish(publisher, "$delayed/1/t", payload));
 
-        passSeconds(drained ? 3 : 13);
+        passSeconds(13);
         TestClient resumed = node.client().connect("offline", false, 600);
         passSeconds(10);
 
         assertThat(live.payloads()).containsExactly("1", "2", "3");
-        assertThat(resumed.payloads()).isEqualTo(drained ? List.of("1", "2", "3") : List.of("1"));
-        assertThat(node.events.dropped.getOrDefault(DropReason.DELAYED_REJECTED, 0))
-                .isEqualTo(drained ? 0 : 2);
-        assertThat(node.events.lost).hasSize(drained ? 0 : 2);
+        assertThat(resumed.payloads()).containsExactly("1", "2", "3");
+        assertThat(node.events.lost).isEmpty();
     }
 
     @Test

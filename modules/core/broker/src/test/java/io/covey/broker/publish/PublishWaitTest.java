@@ -7,8 +7,7 @@ import io.covey.broker.TestClient;
 import io.covey.broker.TestCluster;
 import io.covey.broker.waiting.PublishWait;
 import io.covey.broker.waiting.WaitingPublish;
-import io.covey.bucket.model.BucketLimits;
-import io.covey.bucket.model.QueueOverflow;
+import io.covey.bucket.batch.MemoryPressure;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.protocol.QoS;
 import java.util.ArrayList;
@@ -19,8 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A publish that does not advance has one reason, which the node reports for its client. */
 class PublishWaitTest {
-    private final TestCluster cluster =
-            new TestCluster(BucketLimits.DEFAULT.withQueues(1, 1 << 20, QueueOverflow.REFUSE));
+    private final TestCluster cluster = new TestCluster();
     private final TestCluster.TestNode node = cluster.start(1, 2);
 
     @ParameterizedTest
@@ -61,14 +59,15 @@ class PublishWaitTest {
         subscriber.subscribe("a", QoS.AT_LEAST_ONCE);
         subscriber.disconnect();
         TestClient client = node.client().connect("c", true, 0);
-        client.publish("a", "fills the queue", QoS.AT_LEAST_ONCE);
 
         client.publish("$delayed/1/a", "v", QoS.AT_LEAST_ONCE);
+        cluster.time.pass(100);
+        cluster.buckets.pressure = MemoryPressure.NOTHING;
         cluster.time.pass(1_500);
         cluster.deliverOutboxes();
 
         assertThat(waits()).extracting(WaitingPublish::reason).containsExactly(PublishWait.RETRY);
-        assertThat(waits()).extracting(WaitingPublish::quota).containsExactly(QuotaReason.QUEUE);
+        assertThat(waits()).extracting(WaitingPublish::quota).containsExactly(QuotaReason.NODE);
     }
 
     private void holdResponsesTo(String command) {

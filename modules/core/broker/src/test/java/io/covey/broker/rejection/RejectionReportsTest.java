@@ -13,7 +13,6 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks what the trace, the log and the admission metric say about a rejected message that the broker publishes. */
@@ -21,19 +20,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 class RejectionReportsTest {
     private final TracerTest.Steps trace = new TracerTest.Steps();
 
-    @ParameterizedTest
-    @CsvSource({
-        "WILL, RETAINED_BYTES, NONE, 2, RETAINED_FULL",
-        "WILL, TENANT_RETAINED, MEMBER, 2, TENANT_NOT_RETAINED",
-        "DELAYED, RETAINED_BYTES, NONE, 80, DELAYED_NOT_RETAINED"
-    })
-    void aMessageThatIsOnlyNotRetainedIsReportedAsDelivered(
-            Sender sender, Obstacle obstacle, Tenancy tenancy, int seconds, Cause cause) {
-        Bench bench = new Bench(new Row(sender, obstacle, Retain.UPDATE, tenancy));
+    @Test
+    void aWillThatIsOnlyNotRetainedIsReportedAsDelivered() {
+        Cause cause = Cause.TENANT_NOT_RETAINED;
+        Bench bench = new Bench(new Row(Sender.WILL, Obstacle.TENANT_RETAINED, Retain.UPDATE, Tenancy.MEMBER));
         bench.observer("filler").publish(bench.scopedTopic(), "old", QoS.AT_LEAST_ONCE, true);
         TestClient subscriber = subscribe(bench);
 
-        publish(bench, seconds);
+        publish(bench, 2);
 
         assertThat(subscriber.payloads()).contains(Row.payloadOf("2"), Row.payloadOf("4"));
         assertThat(logged(bench)).containsOnly(cause, Cause.RETAINED_DELETED);
@@ -42,17 +36,17 @@ class RejectionReportsTest {
     }
 
     @Test
-    void eachOfTwoRejectedWillsIsDroppedOnce() {
-        Bench bench = new Bench(new Row(Sender.WILL, Obstacle.QUEUE, Retain.OFF, Tenancy.NONE));
+    void eachOfTwoRejectedCertificatesIsDroppedOnce() {
+        Bench bench = new Bench(new Row(Sender.CERTIFICATE, Obstacle.QUEUE, Retain.UPDATE, Tenancy.NONE));
         subscribe(bench);
 
         publish(bench, 2);
 
-        assertThat(dropSteps()).containsExactly("state dropped QUEUE_FULL", "state dropped QUEUE_FULL");
+        assertThat(dropSteps()).hasSize(2).containsOnly(bench.scopedTopic() + " dropped QUEUE_FULL");
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"REPUBLISH", "KAFKA", "DELAYED"})
+    @EnumSource(names = {"REPUBLISH", "KAFKA"})
     void aRetriedMessageIsAdmittedOnceAndNotDropped(Sender sender) {
         Bench bench = new Bench(new Row(sender, Obstacle.RETAINED_BYTES, Retain.UPDATE, Tenancy.NONE));
         TestClient subscriber = subscribe(bench);

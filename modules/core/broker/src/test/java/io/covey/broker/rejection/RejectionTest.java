@@ -52,8 +52,7 @@ class RejectionTest {
         RESENT,
         /** The broker keeps them until the obstacle is gone, and the order holds. */
         WAITS,
-        /** Like {@link #WAITS}, but messages that were in flight may overtake them. */
-        OVERTAKEN,
+
         /** They are lost, and the publisher is not notified. */
         DROPPED,
         /** The subscriber gets them, but the retained store or a sink does not. */
@@ -147,12 +146,11 @@ class RejectionTest {
         assertThat(without(seen.logged(), DELETED))
                 .as(context + "log")
                 .isEqualTo(expected.logged.isEmpty() ? Map.of() : Map.of(expected.logged, (long) expected.hits.size()));
-        boolean lostByQuota = expected.row.sender() == Sender.WILL
-                && Set.of(Obstacle.QUEUE, Obstacle.BUCKET, Obstacle.NODE).contains(expected.row.obstacle());
+
         boolean deniedWhenDue = expected.row.sender() == Sender.DELAYED && expected.row.obstacle() == Obstacle.DENIED;
         assertThat(seen.receipts().chars().filter(mark -> mark == '!'))
                 .as(context + "receipts of dropped messages")
-                .hasSize(lostByQuota || deniedWhenDue ? expected.hits.size() : 0);
+                .hasSize(deniedWhenDue ? expected.hits.size() : 0);
         assertThat(seen.receipts().replace("!", "")) // [one outcome]
                 .as(context + "receipts")
                 .isEqualTo(isTracked(expected.row) ? seen.delivered() : "");
@@ -168,7 +166,7 @@ class RejectionTest {
                     .as(context + "delivery")
                     .hasSameElementsAs(delivered)
                     .endsWith(delivered.get(3));
-        } else if (expected.fate == Fate.RESENT || expected.fate == Fate.OVERTAKEN) { // [exactly once]
+        } else if (expected.fate == Fate.RESENT) { // [exactly once]
             assertThat(actual).as(context + "delivery").containsExactlyInAnyOrderElementsOf(delivered);
         } else {
             assertThat(actual).as(context + "order").isEqualTo(delivered); // [MQTT-4.6.0-5]

@@ -166,17 +166,27 @@ class RejectedUpdateTest {
 
     @ParameterizedTest
     @EnumSource(Limit.class)
-    void aWillDeletesTheOldValue(Limit limit) {
-        Fixture full = new Fixture(limit);
+    void aWillExceedsTheLimit(Limit limit) { // [MQTT-3.1.2-15]
+        assertThat(afterWill(limit, FormatVersion.NEWEST).retained(TOPIC)).containsExactly(LARGE);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Limit.class)
+    void aWillDeletesTheOldValueAtFormat14(Limit limit) {
+        afterWill(limit, FormatVersion.OLDEST).assertDeleted(TOPIC);
+    }
+
+    private static Fixture afterWill(Limit limit, int format) {
+        Fixture full = new Fixture(limit.limits, format, false);
         Connect.Will will = new Connect.Will(TOPIC, LARGE.getBytes(UTF_8), QoS.AT_LEAST_ONCE, true, Properties.EMPTY);
         full.node.client().connect("dying", true, 0, will).breakConnection();
         full.passSeconds(1);
-        full.assertDeleted(TOPIC);
+        return full;
     }
 
     @Test
-    void aDelayedMessageDeletesTheOldValueWhenItsRetriesEnd() {
-        Fixture full = new Fixture(Limit.RETAINED_BYTES);
+    void atFormat14ADelayedMessageDeletesTheOldValueWhenItsRetriesEnd() {
+        Fixture full = new Fixture(Limit.RETAINED_BYTES.limits, FormatVersion.OLDEST, false);
         full.publish(full.v5(), "$delayed/1/" + TOPIC, LARGE, QoS.AT_LEAST_ONCE);
         full.passSeconds(2);
         full.assertKept();
@@ -185,8 +195,8 @@ class RejectedUpdateTest {
     }
 
     @Test
-    void aDelayedQos0MessageDeletesTheOldValueImmediately() {
-        Fixture full = new Fixture(Limit.RETAINED_BYTES);
+    void atFormat14ADelayedQos0MessageDeletesTheOldValueImmediately() {
+        Fixture full = new Fixture(Limit.RETAINED_BYTES.limits, FormatVersion.OLDEST, false);
         full.publish(full.v5(), "$delayed/1/" + TOPIC, LARGE, QoS.AT_MOST_ONCE);
         full.passSeconds(2);
         full.assertDeleted(TOPIC);

@@ -667,8 +667,8 @@ public sealed interface Command {
     }
 
     /**
-     * Queues the retained messages for a session's new subscription. Messages that exceed the queue or bucket limit are
-     * dropped and counted.
+     * Queues the retained messages for a session's new subscription. Messages that a policy drops, or that exceed the
+     * reserve of sessions, are counted.
      */
     record EnqueueRetained(String clientId, long epoch, List<Item> items) implements Command {
         /**

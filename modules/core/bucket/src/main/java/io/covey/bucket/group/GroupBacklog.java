@@ -126,7 +126,7 @@ public final class GroupBacklog implements SpillableQueue {
             return false;
         }
         waiting.arriving(waiting.isEmpty());
-        if (!memoryAccount.exceedsQueueLimits() && !dropOldestToFit(entry.queueBytes(), limits())) {
+        if (!memoryAccount.overfills(limits()) && !dropOldestToFit(entry.queueBytes(), limits())) {
             reportFull(message, limits());
             return false;
         }

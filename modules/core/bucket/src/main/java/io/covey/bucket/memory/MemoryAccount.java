@@ -7,6 +7,7 @@ import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.MemoryShare;
 import io.covey.bucket.model.QueueEntry;
+import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.replay.ReplayedFormat;
@@ -44,6 +45,7 @@ public final class MemoryAccount {
     private final OutcomeRecorder outcomes = new OutcomeRecorder();
     private boolean appendsReceipt;
     private boolean fromOutbox;
+    private boolean accepted;
     private final DeliveryAccount delivery = new DeliveryAccount();
     private final TenantLedger tenants = new TenantLedger();
     private @Nullable LongConsumer eviction;
@@ -148,6 +150,21 @@ public final class MemoryAccount {
         return outcomes.isFull() && !(fromOutbox && hasFormat(ReplayedFormat.COMPLETE_OUTCOMES));
     }
 
+    /** Sets whether the current command stores a message that was accepted earlier, such as a will. */
+    public void setAccepted(boolean now) {
+        accepted = now && hasFormat(FormatVersion.ACCEPTED_MESSAGES);
+    }
+
+    /** Returns whether the current message was accepted earlier, so that no publisher is left to reject (ADR 0049). */
+    public boolean isAccepted() {
+        return accepted;
+    }
+
+    /** Returns whether a full queue with these limits takes the current message. A policy that drops still applies. */
+    public boolean overfills(BucketLimits ofQueue) {
+        return exceedsQueueLimits() || (accepted && ofQueue.queueOverflow() == QueueOverflow.REFUSE);
+    }
+
     /** Sets whether the current command queues a delivery receipt. */
     public void setAppendsReceipt(boolean now) {
         appendsReceipt = now;
@@ -160,7 +177,7 @@ public final class MemoryAccount {
 
     /** Returns whether a full queue may reject the current message. A tenant must not stall the receipts of others. */
     public boolean mayRejectFor(String tenant) {
-        return !appendsReceipt || (tenant.isEmpty() && !exceedsQueueLimits());
+        return !accepted && (!appendsReceipt || (tenant.isEmpty() && !exceedsQueueLimits()));
     }
 
     public DropRecorder drops() {
@@ -176,8 +193,9 @@ public final class MemoryAccount {
      * pressure, first evicts messages of offline sessions.
      */
     public @Nullable QuotaReason checkMessageQuota(long added) {
-        if (appendsReceipt) {
-            return checkSessionQuota(added); // the queues of a full node drain only while their receipts move
+        if (appendsReceipt || accepted) {
+            // The queues of a full node drain only while their receipts move, and an accepted message only moves.
+            return checkSessionQuota(added);
         }
         if (pressure.evicts()) {
             long before = bytes;

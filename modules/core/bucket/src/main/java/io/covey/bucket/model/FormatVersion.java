@@ -36,6 +36,9 @@ public final class FormatVersion {
     /** Nodes announce a shortage of space, measure the receivers of a publish, and name the queues to evict from memory. */
     public static final int FAIR_QUEUES = 15;
 
+    /** What nobody could send again exceeds the limits that reject publishes, and CONNECT gets the back-pressure. */
+    public static final int ACCEPTED_MESSAGES = 15;
+
     /** A shard can ask the shards of other nodes to pause the publishers of its slow consumers. */
     public static final int FULL_QUEUES = 15;
 

@@ -6,6 +6,7 @@ import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.Will;
 import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.ByteReader;
@@ -116,7 +117,7 @@ public final class Outbox {
         boolean first = !wills.containsKey(clientId);
         if (!memoryAccount.hasFormat(ReplayedFormat.WILL_BACKLOGS)) {
             add(effect);
-        } else if (first || willCount - wills.size() < ENTRIES_MAX) {
+        } else if (admitsWill(clientId) || memoryAccount.hasFormat(FormatVersion.ACCEPTED_MESSAGES)) {
             long number = addBounded(effect);
             if (first && createdBytes > CREATED_BYTES_MAX) {
                 unlistedWills.add(number);
@@ -124,6 +125,11 @@ public final class Outbox {
         } else {
             dropped++;
         }
+    }
+
+    /** Returns whether a client may connect with another will. Its first pending one is always allowed. */
+    public boolean admitsWill(String clientId) {
+        return willCount - wills.size() < ENTRIES_MAX || !wills.containsKey(clientId);
     }
 
     /** Returns whether Shared Subscriptions and delayed messages, which can wait, may add an entry. */

@@ -231,7 +231,8 @@ public final class MessageQueues {
         if (memoryAccount.exceedsQueueLimits() || queue.backlog().holdsReceipts()) {
             queue.backlog().arriving(queue.messages() == 0);
         }
-        if (!queue.dropOldestToFit(entry.queueBytes(), memoryAccount.limits()) && !memoryAccount.exceedsQueueLimits()) {
+        if (!queue.dropOldestToFit(entry.queueBytes(), memoryAccount.limits())
+                && !memoryAccount.overfills(memoryAccount.limits())) {
             queue.drops().reportFull(message, memoryAccount.limits());
             return null;
         }
@@ -281,7 +282,8 @@ public final class MessageQueues {
             QuotaReason quotaReason = memoryAccount.checkMessageQuota(entry.queueBytes());
             if (quotaReason != null) {
                 queue.drops().reportQuotaExceeded(message, quotaReason);
-            } else if (!queue.dropOldestToFit(entry.queueBytes(), memoryAccount.limits())) {
+            } else if (!queue.dropOldestToFit(entry.queueBytes(), memoryAccount.limits())
+                    && !memoryAccount.overfills(memoryAccount.limits())) {
                 queue.drops().reportFull(message, memoryAccount.limits());
             } else {
                 queue.traceQueued(message, false);

@@ -5,6 +5,7 @@ import io.covey.bucket.memory.QueueObserver;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.protocol.Message;
@@ -144,8 +145,10 @@ public final class QueueDrops {
 
     /** Returns whether the queue exceeds the limits and has a waiting entry in memory that can be dropped. */
     public boolean exceedsLimits(BucketLimits limits) {
-        if (queue.backlog().holdsReceipts()) {
-            return false;
+        if (queue.backlog().holdsReceipts()
+                || (limits.queueOverflow() == QueueOverflow.REFUSE
+                        && memoryAccount.hasFormat(FormatVersion.ACCEPTED_MESSAGES))) {
+            return false; // such a queue may exceed even its own limits
         }
         if (queue.messages() <= queue.ownLimits().messagesMax(limits)
                 && queue.bytes() <= queue.ownLimits().bytesMax(limits)) {

@@ -13,10 +13,12 @@ import io.covey.bucket.memory.TenantLedger;
 import io.covey.bucket.model.AdminRecords;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.DropReason;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.MemoryShare;
 import io.covey.bucket.model.Partitions;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.RetainedKind;
+import io.covey.bucket.numbering.Issuer;
 import io.covey.bucket.queue.FragmentSection;
 import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.session.RouteCounts;
@@ -172,6 +174,10 @@ public final class RetainedStore {
             }
             boolean needsMemory = AdminRecords.isSpread(topic) && (newTopic || added > UPDATE_GROWTH_BYTES_MAX);
             return needsMemory ? memoryAccount.checkPreparedSessionQuota(0) : null;
+        }
+        if (DeduplicationId.issuerOf(retain.origin()) == Issuer.OUTBOX
+                && memoryAccount.hasFormat(FormatVersion.ACCEPTED_MESSAGES)) {
+            return memoryAccount.checkSessionQuota(added); // a will or a delayed message [MQTT-3.1.2-15]
         }
         BucketLimits limits = memoryAccount.limits();
         boolean small = (index.size() >= limits.retainedMessagesMax() || bytes + added > limits.retainedBytesMax())

@@ -156,7 +156,10 @@ public final class SessionTable {
         if (present != null && present.isSinkQueue() && !open.queue().equals(QueueLimits.SINK)) {
             return new Result.BoundToOtherUser();
         }
-        Result no = present == null ? checkQuota(open) : arbitrateTakeover(present, open);
+        Result no = open.will() == null ? null : checkPending(open, present);
+        if (no == null) {
+            no = present == null ? checkQuota(open) : arbitrateTakeover(present, open);
+        }
         if (no != null) {
             return no;
         }
@@ -279,6 +282,30 @@ public final class SessionTable {
     /** Returns the sessions whose client ids are reserved for sinks, oldest first. */
     public Collection<SessionState> reserved() {
         return reserved;
+    }
+
+    /** Returns a rejection if the connection would cause something that cannot be dropped and has no space (ADR 0049). */
+    private @Nullable Result checkPending(Command.OpenSession open, @Nullable SessionState present) {
+        QuotaReason quotaReason =
+                memoryAccount.hasFormat(FormatVersion.ACCEPTED_MESSAGES) ? exceededByPending(open, present) : null;
+        if (quotaReason == null) {
+            return null;
+        }
+        memoryAccount.countRejected();
+        return new Result.QuotaExceeded(quotaReason);
+    }
+
+    private @Nullable QuotaReason exceededByPending(Command.OpenSession open, @Nullable SessionState present) {
+        Will will = open.will();
+        if (will == null) {
+            return null;
+        }
+        if (present == null
+                && will.message().retain()
+                && !memoryAccount.limits().admits(MemoryShare.RETAINED, true)) {
+            return QuotaReason.RETAINED_BYTES;
+        }
+        return outbox.admitsWill(open.clientId()) ? null : QuotaReason.QUEUE;
     }
 
     /** Returns a rejection if a new session would exceed a quota, otherwise null. */

@@ -109,11 +109,12 @@ class DropsTest {
         publish(5);
         assertDrops();
 
-        enqueue(epoch, sized(1));
-        assertDrops(new DropReport("c", Cause.QUEUE_MESSAGES, 3, "a", 1));
-        enqueue(epoch, sized(100_000));
-        assertDrops(new DropReport("c", Cause.BUCKET_FULL, 100_000, "a", 1));
         bucket.room = MemoryPressure.SESSIONS;
+        enqueue(epoch, sized(1));
+        assertDrops();
+        enqueue(epoch, sized(125_000));
+        assertDrops(new DropReport("c", Cause.BUCKET_FULL, 100_000, "a", 1));
+        bucket.room = MemoryPressure.NOTHING;
         enqueue(epoch, sized(1));
         assertDrops(new DropReport("c", Cause.NODE_FULL, 0, "a", 1));
     }

@@ -11,8 +11,10 @@ import io.covey.bucket.TestBucket;
 import io.covey.bucket.batch.MemoryPressure;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
+import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.protocol.Message;
@@ -132,7 +134,7 @@ class LimitsTest {
     }
 
     @Test
-    void retainedMessagesOfASubscriptionAreDroppedAlsoWherePublishesAreRefused() { // no publisher waits for an answer
+    void retainedMessagesOfASubscriptionExceedAQueueThatRejectsPublishes() {
         TestBucket bucket = bucket(1, 1 << 20, QueueOverflow.REFUSE);
         long epoch = subscribed(bucket, "c", "a");
         Command.EnqueueRetained.Item item = new Command.EnqueueRetained.Item(
@@ -140,8 +142,24 @@ class LimitsTest {
 
         Result.Dispatched handed = bucket.run(new Command.EnqueueRetained("c", epoch, List.of(item, item)));
 
-        assertThat(handed.entries()).hasSize(1);
-        assertThat(bucket.describe("c").queue().droppedByLimit()).isEqualTo(1);
+        assertThat(handed.entries()).hasSize(2);
+        assertThat(bucket.describe("c").queue().droppedByLimit()).isZero();
+    }
+
+    @Test
+    void aWillThatExceedsTheOwnLimitOfAQueueIsNotTrimmed() {
+        TestBucket bucket = bucket(100, 1 << 20, QueueOverflow.REFUSE);
+        Result.SessionOpened opened = bucket.run(new Command.OpenSession(
+                "c", bucket.sender, false, 600, 10, null, Command.OpenSession.IMMEDIATE, new QueueLimits(1, 0, 0)));
+        bucket.subscribe("c", opened.epoch(), "a", QoS.AT_LEAST_ONCE);
+        bucket.close("c", opened.epoch());
+        bucket.publish("a", "fills");
+
+        bucket.run(new Command.Append(
+                bucket.message("a", "will", QoS.AT_LEAST_ONCE), "p", DeduplicationId.ofOutbox(0, 1, 1)));
+        bucket.run(new MaintenanceCommand.EnforceLimits(TestBucket.NEVER_EXPIRES));
+
+        assertThat(texts(bucket.connect("c").entries())).containsExactly("fills", "will");
     }
 
     @Test

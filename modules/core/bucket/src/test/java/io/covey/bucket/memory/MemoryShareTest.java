@@ -9,6 +9,7 @@ import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.MemoryShare;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.model.Will;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import java.util.stream.IntStream;
@@ -37,6 +38,20 @@ class MemoryShareTest {
         assertThat(retain("status", "offline")).isNull();
         assertThat(retain("status", "")).isNull();
         assertThat(bucket.owner.bytesOf(MemoryShare.RETAINED)).isZero();
+    }
+
+    @Test
+    void aNewSessionWithARetainedWillIsRejectedLast() {
+        Will will = new Will(bucket.message("status", "off", QoS.AT_LEAST_ONCE, true, Message.NEVER), 0, -1);
+        exhaust(MemoryShare.RETAINED);
+        bucket.open("known", false, 600, 10, will);
+        bucket.active = BucketLimits.DEFAULT.withExhaustedShares((1 << MemoryShare.values().length) - 1);
+
+        assertThat(bucket.answer(new Command.OpenSession(
+                        "new", bucket.sender, true, 0, 10, will, Command.OpenSession.IMMEDIATE)))
+                .isEqualTo(new Result.QuotaExceeded(QuotaReason.RETAINED_BYTES));
+        assertThat(bucket.open("known", false, 600, 10, will).epoch()).isPositive();
+        assertThat(bucket.open("plain", true, 0).epoch()).isPositive();
     }
 
     @Test

@@ -37,11 +37,17 @@ public final class ClientPopulation {
     private final List<GroupProbe> probes = new ArrayList<>();
     private @Nullable SimulatedEventReader auditor;
     private boolean calm;
+    private boolean overfills;
 
     public ClientPopulation(EventQueue events, Scenario scenario, SimulatedClient.Environment world) {
         this.events = events;
         this.scenario = scenario;
         this.world = world;
+    }
+
+    /** Adds the messages that exceed small queues, because nobody could send them again. Call it first. */
+    public void overfillQueues() {
+        overfills = true;
     }
 
     /** Adds subscribers to client events, unless the queues are so small that they would drop them. */
@@ -114,7 +120,7 @@ public final class ClientPopulation {
         subscribers();
         groups();
         publishers();
-        if (scenario.has(Feature.WILLS)) {
+        if (scenario.has(Feature.WILLS) || overfills) {
             subscriber("heir", "w/#", QoS.EXACTLY_ONCE, SessionOptions.PERSISTENT);
             for (int i = 0; i < 3; i++) {
                 all.add(new SimulatedWillClient(world, "mortal" + i));

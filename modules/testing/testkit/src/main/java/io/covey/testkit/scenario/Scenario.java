@@ -90,8 +90,8 @@ public record Scenario(
         /** Devices that pipeline SUBSCRIBE and PUBLISH without waiting for responses. */
         HASTE,
         /**
-         * Small queues that sometimes overflow. Such a run has no wills or retained messages, because no client would
-         * learn of their rejection.
+         * Small queues that sometimes overflow. Such a run has no retained messages, and has wills only if it
+         * {@linkplain #rejectsPublishes rejects publishes}.
          */
         SMALL_QUEUES
     }
