@@ -34,6 +34,7 @@ import io.covey.bucket.legacy.Format14Eviction;
 import io.covey.bucket.legacy.Format8Groups;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.move.QueueMoves;
 import io.covey.bucket.numbering.Issuer;
 import io.covey.bucket.numbering.TimeScale;
@@ -206,7 +207,8 @@ public final class BucketState {
             events.mute(issuer.mayStemFromEvent());
             memoryAccount.setAppendsReceipt(issuer == Issuer.RECEIPT);
             memoryAccount.setFromOutbox(issuer.isOutbox());
-            memoryAccount.setAccepted(issuer == Issuer.OUTBOX);
+            memoryAccount.setAccepted(issuer == Issuer.OUTBOX || issuer == Issuer.EVENT);
+            memoryAccount.setAppendsEvent(issuer == Issuer.EVENT);
         }
     }
 
@@ -216,6 +218,7 @@ public final class BucketState {
             events.mute(false);
             memoryAccount.setAppendsReceipt(false);
             memoryAccount.setFromOutbox(false);
+            memoryAccount.setAppendsEvent(false);
             memoryAccount.setAccepted(false);
         }
     }
@@ -226,10 +229,32 @@ public final class BucketState {
                 : result;
     }
 
+    /**
+     * Reports a client event that is stored in a full bucket as rejected, so that its page is retried until there is
+     * space. A real rejection would let the later events of the page pass it [ordered events].
+     */
+    private Result pauseEvents(Result result) {
+        QuotaReason full = memoryAccount.checkEventQuota();
+        if (full != null && result instanceof Result.Appended stored) {
+            return new Result.Appended(stored.recipients(), stored.matched(), stored.dropped(), full, stored.logged());
+        }
+        return full != null && result instanceof Result.SinksAppended stored
+                ? new Result.SinksAppended(stored.timeMillis(), stored.dispatched(), full)
+                : result;
+    }
+
     private Result append(Command.Append append, long nowMillis) {
+        if (append.origin() == null) {
+            return queue(append, nowMillis);
+        }
         setOrigin(append.origin());
-        Result.Appended result = paced(queues.append(append, nowMillis), append.message());
+        Result result = pauseEvents(queue(append, nowMillis));
         clearOrigin(append.origin());
+        return result;
+    }
+
+    private Result queue(Command.Append append, long nowMillis) {
+        Result.Appended result = paced(queues.append(append, nowMillis), append.message());
         return append.shared().isEmpty()
                 ? result
                 : groups.queues().redirect(result, append.shared(), append.origin(), nowMillis);
@@ -237,14 +262,14 @@ public final class BucketState {
 
     private Result appendToGroup(GroupCommand.Append append, long nowMillis) {
         setOrigin(append.origin());
-        Result result = groups.queues().append(append, nowMillis);
+        Result result = pauseEvents(groups.queues().append(append, nowMillis));
         clearOrigin(append.origin());
         return result instanceof Result.Appended appended ? paced(appended, append.message()) : result;
     }
 
     private Result appendToSinks(Command.AppendToSinks append, long nowMillis) {
         setOrigin(append.origin());
-        Result result = sinks.append(append, batchOwner, nowMillis);
+        Result result = pauseEvents(sinks.append(append, batchOwner, nowMillis));
         clearOrigin(append.origin());
         return result;
     }

@@ -11,6 +11,7 @@ import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.DropReport.Cause;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SharedStrategy;
 import io.covey.bucket.model.event.ClientDetails;
@@ -130,10 +131,14 @@ public final class EventPublisher extends InternalPublisher {
         }
     }
 
-    /** Retries only receipts [one outcome]. Otherwise one full queue would withhold the events from all receivers. */
+    /** Retries a receipt [one outcome], or an event that is stored beyond a limit, so that the next page waits. */
     @Override
     protected boolean retries(Publication publication, QuotaReason rejection) {
-        return DeduplicationId.issuerOf(publication.origin()) == Issuer.RECEIPT;
+        return DeduplicationId.issuerOf(publication.origin()) == Issuer.RECEIPT || isAlwaysStored();
+    }
+
+    private boolean isAlwaysStored() {
+        return context.status().hasFormat(FormatVersion.ACCEPTED_MESSAGES);
     }
 
     @Override
@@ -178,6 +183,10 @@ public final class EventPublisher extends InternalPublisher {
 
     @Override
     public boolean dropForSinks(Publication publication) {
+        if (isAlwaysStored()) {
+            return false;
+        }
+
         reportDrop(publication, QuotaReason.STORAGE); // nothing else keeps events from filling the volume
         return true;
     }

@@ -453,6 +453,8 @@ public final class SessionOpener {
     private static String describe(QuotaReason exceeded) {
         return switch (exceeded) {
             case RETAINED_BYTES -> "no memory is left for the client's retained will; see `covey status`";
+            case RECEIPTS ->
+                "too many client events wait for a full or stalled node; `covey status` names the largest queues";
             case QUEUE -> "the client's earlier wills wait for a full or stalled node; see `covey status`";
             default -> "";
         };

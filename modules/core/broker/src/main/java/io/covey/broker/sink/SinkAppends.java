@@ -6,6 +6,7 @@ import io.covey.broker.publish.FanOut;
 import io.covey.broker.publish.Publication;
 import io.covey.broker.runtime.ActiveTracer;
 import io.covey.broker.runtime.BackPressureSource;
+import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.SinkTracer;
 import io.covey.broker.spi.Tracer;
 import io.covey.bucket.command.Command;
@@ -97,10 +98,12 @@ public final class SinkAppends implements FanOut.Sinks {
                 report(publication, rows, full);
             } else if (exhausted && publication.owner.dropForSinks(publication)) {
                 report(publication, rows, full);
-            } else if (rows.size() == 1) {
-                congested = submit(publication, partitionOf(rows.get(0)), List.of(rows.get(0)));
             } else {
-                congested = submitByPartition(publication);
+                // An event is stored, and then retried until there is space, so that the next ones wait.
+                QuotaReason pause = exhausted && publication.source == MessageSource.EVENT ? full : null;
+                congested = rows.size() == 1
+                        ? submit(publication, partitionOf(rows.get(0)), List.of(rows.get(0)), pause)
+                        : submitByPartition(publication, pause);
             }
             rows.clear();
         }
@@ -141,7 +144,7 @@ public final class SinkAppends implements FanOut.Sinks {
         return lanes.partitionOfClient(row.queue());
     }
 
-    private @Nullable BackPressureSource submitByPartition(Publication publication) {
+    private @Nullable BackPressureSource submitByPartition(Publication publication, @Nullable QuotaReason pause) {
         Map<Integer, List<Command.AppendToSinks.Row>> byPartition = new TreeMap<>();
         for (Command.AppendToSinks.Row row : rows) {
             byPartition
@@ -150,19 +153,19 @@ public final class SinkAppends implements FanOut.Sinks {
         }
         BackPressureSource congested = null;
         for (Map.Entry<Integer, List<Command.AppendToSinks.Row>> entry : byPartition.entrySet()) {
-            BackPressureSource full = submit(publication, entry.getKey(), entry.getValue());
+            BackPressureSource full = submit(publication, entry.getKey(), entry.getValue(), pause);
             congested = full == null ? congested : full;
         }
         return congested;
     }
 
     private @Nullable BackPressureSource submit(
-            Publication publication, int partition, List<Command.AppendToSinks.Row> some) {
+            Publication publication, int partition, List<Command.AppendToSinks.Row> some, @Nullable QuotaReason pause) {
         publication.addDestination();
         publication.owner.sentTo(publication, partition);
         append(partition, some, publication.origin(), rejection -> {
             report(publication, some, rejection);
-            publication.confirmed(rejection);
+            publication.confirmed(rejection == null ? pause : rejection);
         });
         return lanes.lane(partition).congestion();
     }

@@ -19,6 +19,7 @@ import io.covey.protocol.packet.Connect;
 import io.covey.protocol.packet.ControlPacket;
 import io.covey.protocol.packet.PubAck;
 import io.covey.protocol.packet.Publish;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -298,7 +299,7 @@ class ClientEventsTest {
     }
 
     @Test
-    void aSubscriberWhoseQueueRejectsEventsDoesNotStallTheOthers() {
+    void aFullQueueTakesEventsAndDoesNotStallTheOthers() {
         startWithQueuesOfThree(QueueOverflow.REFUSE);
         TestClient listener = listen("$events/client_connected");
         subscribeOffline("full", "$events/client_connected");
@@ -306,8 +307,30 @@ class ClientEventsTest {
             connectAs("c", "ann");
         }
         assertThat(events(listener, "c", "event")).hasSize(5);
-        assertThat(second.events.dropped).containsEntry(DropReason.QUEUE_FULL, 2);
-        assertThat(second.events.lost).extracting(DropReport::cause).containsOnly(DropReport.Cause.EVENT_REJECTED);
+        assertThat(second.events.lost).isEmpty();
+        assertThat(events(second.client().connect("full", false, 600), "c", "event"))
+                .hasSize(5);
+    }
+
+    @Test // [ordered events]
+    void aFullPartitionPausesEventsAndThenRefusesConnectionsUntilItsSubscriberReturns() {
+        start(BucketLimits.builder()
+                .bucketBytesMax(20_000)
+                .queueOverflow(QueueOverflow.REFUSE)
+                .build());
+        subscribeOffline("full", "$events/client_connected");
+        List<String> users = new ArrayList<>();
+        while (users.size() < 200 && !connectAs("c", "u" + users.size()).closed) {
+            users.add("u" + users.size());
+        }
+        assertThat(users).hasSizeBetween(20, 199);
+
+        TestClient resumed = second.client().connect("full", false, 600);
+        cluster.time.pass(5_000);
+
+        assertThat(events(resumed, "c", "username")).isEqualTo(users);
+        assertThat(connectAs("c", "again").closed).isFalse();
+        assertThat(cluster.buckets.replicasAreEqual()).isTrue();
     }
 
     @Test

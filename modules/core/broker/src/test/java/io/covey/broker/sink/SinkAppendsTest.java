@@ -109,7 +109,7 @@ class SinkAppendsTest {
     }
 
     @Test
-    void eventsAreQueuedForAFullSinkUntilTheStorageIsFullToo() {
+    void eventsAreQueuedForAFullSinkAndWaitWhileTheStorageIsFullToo() {
         TestClient subscriber = node.client().connect("subscriber", true, 0);
         subscriber.subscribe("$events/client_connected", QoS.AT_MOST_ONCE);
         full = QuotaReason.QUEUE;
@@ -119,11 +119,17 @@ class SinkAppendsTest {
         cluster.time.pass(1);
         node.client().connect("second", true, 0);
         cluster.time.pass(500);
+        node.client().connect("second", true, 0);
+        cluster.time.pass(2_000);
+        assertThat(subscriber.payloads()).hasSize(2);
+
+        node.node.storageFull(false);
+        cluster.time.pass(1_000);
         open();
 
-        assertThat(received).singleElement().asString().contains("first");
-        assertThat(subscriber.payloads()).hasSize(2);
-        assertThat(node.events.dropped).containsEntry(DropReason.of(QuotaReason.STORAGE), 1);
+        assertThat(subscriber.payloads()).hasSize(3);
+        assertThat(received).filteredOn(row -> row.contains("second")).hasSize(2);
+        assertThat(node.events.dropped).isEmpty();
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.OutcomeRecorder;
 import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.Partitions;
 import io.covey.bucket.model.event.ClientEvent;
 import io.covey.bucket.outbox.Outbox;
@@ -14,6 +15,7 @@ import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
+import io.covey.protocol.topic.EventKind;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -53,7 +55,8 @@ public final class EventLog {
     void add(ClientEvent event, boolean isDrop) {
         long bucketBytesMax = memoryAccount.limits().bucketBytesMax();
         long bytesMax = isDrop ? Math.min(DROP_BYTES_MAX, bucketBytesMax / DROP_SHARE) : bucketBytesMax;
-        if (bytes < bytesMax) {
+        if (bytes < bytesMax
+                || (bytes / 2 < bytesMax && hasReserve(event.detail().kind()))) {
             restore(event);
         } else {
             outbox.countDropped();
@@ -62,6 +65,18 @@ public final class EventLog {
                     .record(DropReport.ofEvent(
                             DropReport.Cause.EVENTS_FULL, event.detail().kind()));
         }
+    }
+
+    /** Returns whether events of this kind may exceed the limit, because refusing connections limits them. */
+    private boolean hasReserve(EventKind kind) {
+        return (kind == EventKind.CONNECTED || kind == EventKind.DISCONNECTED || kind == EventKind.EXPIRED)
+                && memoryAccount.hasFormat(FormatVersion.ACCEPTED_MESSAGES);
+    }
+
+    /** Returns whether the remaining space is needed for the events of the clients that are connected. */
+    boolean isNearlyFull() {
+        return bytes >= memoryAccount.limits().bucketBytesMax() / 2
+                || (bytes >= BACKLOG_BYTES_MIN && memoryAccount.checkSessionQuota(1) != null);
     }
 
     /** Appends an event regardless of the limits. */

@@ -79,6 +79,11 @@ public final class EventRecorder {
         return kind.isIn(interest);
     }
 
+    /** Returns whether a new connection of this client would raise events for which the log has no space. */
+    public boolean isFullFor(String clientId) {
+        return interest != 0 && log.isNearlyFull() && SessionKind.of(clientId).raisesEvents();
+    }
+
     /** Records an event of a session, if its kind is wanted. */
     public void record(EventSubject session, ClientEvent.Detail detail) {
         if (wants(detail.kind())) {

@@ -46,6 +46,7 @@ public final class MemoryAccount {
     private boolean appendsReceipt;
     private boolean fromOutbox;
     private boolean accepted;
+    private boolean appendsEvent;
     private final DeliveryAccount delivery = new DeliveryAccount();
     private final TenantLedger tenants = new TenantLedger();
     private @Nullable LongConsumer eviction;
@@ -155,6 +156,16 @@ public final class MemoryAccount {
         accepted = now && hasFormat(FormatVersion.ACCEPTED_MESSAGES);
     }
 
+    /** Sets whether the current command queues a client event, which is stored whatever the memory use. */
+    public void setAppendsEvent(boolean now) {
+        appendsEvent = now && hasFormat(FormatVersion.ACCEPTED_MESSAGES);
+    }
+
+    /** Returns the quota for which the publisher of the current client event must pause, or null. */
+    public @Nullable QuotaReason checkEventQuota() {
+        return appendsEvent ? checkSessionQuota(1) : null;
+    }
+
     /** Returns whether the current message was accepted earlier, so that no publisher is left to reject (ADR 0049). */
     public boolean isAccepted() {
         return accepted;
@@ -195,7 +206,7 @@ public final class MemoryAccount {
     public @Nullable QuotaReason checkMessageQuota(long added) {
         if (appendsReceipt || accepted) {
             // The queues of a full node drain only while their receipts move, and an accepted message only moves.
-            return checkSessionQuota(added);
+            return appendsEvent ? null : checkSessionQuota(added);
         }
         if (pressure.evicts()) {
             long before = bytes;

@@ -25,6 +25,7 @@ import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.tenant.FairShare;
 import io.covey.protocol.Message;
 import io.covey.protocol.topic.EventKind;
+import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.ShardAddress;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -156,7 +157,7 @@ public final class SessionTable {
         if (present != null && present.isSinkQueue() && !open.queue().equals(QueueLimits.SINK)) {
             return new Result.BoundToOtherUser();
         }
-        Result no = open.will() == null ? null : checkPending(open, present);
+        Result no = open.will() == null && open.client() == null ? null : checkPending(open, present);
         if (no == null) {
             no = present == null ? checkQuota(open) : arbitrateTakeover(present, open);
         }
@@ -296,6 +297,9 @@ public final class SessionTable {
     }
 
     private @Nullable QuotaReason exceededByPending(Command.OpenSession open, @Nullable SessionState present) {
+        if (events.isFullFor(open.clientId()) && !mayFreeSpace(present)) {
+            return QuotaReason.RECEIPTS;
+        }
         Will will = open.will();
         if (will == null) {
             return null;
@@ -306,6 +310,14 @@ public final class SessionTable {
             return QuotaReason.RETAINED_BYTES;
         }
         return outbox.admitsWill(open.clientId()) ? null : QuotaReason.QUEUE;
+    }
+
+    /** Returns whether a session may consume the backlog for which the client events wait. */
+    private static boolean mayFreeSpace(@Nullable SessionState session) {
+        DurableState durable = session == null ? null : session.durable();
+        return durable != null
+                && (durable.queue().messages() > 0
+                        || durable.subscriptions().stream().anyMatch(each -> TopicFilters.isShared(each.filter())));
     }
 
     /** Returns a rejection if a new session would exceed a quota, otherwise null. */

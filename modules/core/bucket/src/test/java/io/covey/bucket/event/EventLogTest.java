@@ -7,8 +7,10 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.OutboxEntry;
+import io.covey.bucket.command.Result;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.event.ClientDetails;
 import io.covey.bucket.model.event.ClientEvent;
@@ -144,8 +146,27 @@ class EventLogTest {
     }
 
     @Test
-    void aFullLogDropsAndCountsEveryKind() {
+    void aNearlyFullLogRefusesConnectionsExceptThoseWithABacklog() {
         bucket = new TestBucket(new BucketLimits(10, 1 << 20, 10_000, 128));
+        long epoch = bucket.connect("consumer").epoch();
+        bucket.subscribe("consumer", epoch, "t", QoS.AT_LEAST_ONCE);
+        bucket.close("consumer", epoch);
+        bucket.publish("t", "m");
+        long opened = IntStream.range(0, 30)
+                .filter(i -> bucket.batch(RECORD, open("c", null)).results().get(1) instanceof Result.SessionOpened)
+                .count();
+
+        assertThat(opened).isBetween(2L, 29L);
+        assertThat(bucket.batch(RECORD, open("consumer", null)).results().get(1))
+                .isInstanceOf(Result.SessionOpened.class);
+        assertThat(publishAll()).hasSize(2 * (int) opened);
+        assertThat(bucket.owner.statistics().losses().wills()).isZero();
+    }
+
+    @Test
+    void aFullLogDropsAndCountsEveryKindAtFormat14() {
+        bucket = new TestBucket(new BucketLimits(10, 1 << 20, 10_000, 128));
+        bucket.format = FormatVersion.OLDEST;
         for (int i = 0; i < 30; i++) {
             bucket.batch(RECORD, open("c", null));
         }

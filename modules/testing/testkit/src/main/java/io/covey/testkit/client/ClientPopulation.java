@@ -52,7 +52,7 @@ public final class ClientPopulation {
 
     /** Adds subscribers to client events, unless the queues are so small that they would drop them. */
     public void readEvents() {
-        if (!scenario.has(Feature.SMALL_QUEUES)) {
+        if (!scenario.has(Feature.SMALL_QUEUES) || overfills) {
             auditor = new SimulatedEventReader(world, "auditor", "$events/#", SessionOptions.PERSISTENT);
             all.add(auditor);
             all.add(new SimulatedEventReader(
