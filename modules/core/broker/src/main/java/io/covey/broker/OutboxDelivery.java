@@ -15,12 +15,14 @@ import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
+import io.covey.bucket.numbering.Issuer;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Executes the entries of bucket outboxes: publishes wills and client events, and passes Shared Subscription messages to members or back
@@ -128,6 +130,8 @@ final class OutboxDelivery {
             delayed.publish(origin, due, () -> done(key, true));
         } else if (entry.effect() instanceof OutboxEffect.PublishEvents page) {
             eventPages.publish(partition, entry.number(), page, () -> done(key, true), () -> leave(key));
+        } else if (entry.effect() instanceof OutboxEffect.CheckPublishers check) {
+            checkPublishers(key, check.watermarks());
         } else if (entry.effect() instanceof OutboxEffect.MoveMessages) {
             moves.deliver(entry, status -> loop.atEndOfTurn(() -> finished(key, work)));
         }
@@ -171,6 +175,23 @@ final class OutboxDelivery {
                         .submit(new SharedCommand.DeclineTransfer(key.number, false, -1), true, declined -> done(key));
             }
         });
+    }
+
+    /** Lets a bucket forget the publishes of the clients that have completed them, or have no session [exactly once]. */
+    private void checkPublishers(EntryKey key, List<Command.AdvanceWatermark> watermarks) {
+        int[] pending = {watermarks.size()};
+        for (Command.AdvanceWatermark watermark : watermarks) {
+            String clientId = Objects.requireNonNull(Issuer.clientIdOf(watermark.source()));
+            lane(lanes.partitionOfClient(clientId)).submit(new Command.DescribeSession(clientId), true, result -> {
+                Result.SessionDescription session = ((Result.SessionDescribed) result).session();
+                if (session == null || session.receivedUnreleased() == 0) {
+                    lane(key.partition).submit(watermark, false, advanced -> {});
+                }
+                if (--pending[0] == 0) {
+                    done(key, true);
+                }
+            });
+        }
     }
 
     private void done(EntryKey key) {

@@ -13,6 +13,7 @@ import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.command.GroupCommand;
 import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.MaintenanceCommand;
+import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.command.SpaceCommand;
@@ -56,6 +57,8 @@ import io.covey.bucket.session.SubscriptionIndex;
 import io.covey.bucket.spill.QueueSpiller;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Message;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -432,13 +435,29 @@ public final class BucketState {
         retained.dropExpired(nowMillis, TICK_RECORDS_MAX);
         appendOrigins.drop(nowMillis, TICK_RECORDS_MAX);
         retainOrigins.drop(nowMillis, TICK_RECORDS_MAX);
+        checkPublishers(nowMillis);
         messageIds.expire(nowMillis, TICK_RECORDS_MAX);
         responseLocks.expire(nowMillis);
         return new Result.TickResult(outbox.oldest());
     }
 
-    /**
-     * Returns the time at which the next Tick has work. A Tick is always due while there are outbox entries to list, or
+    private void checkPublishers(long nowMillis) {
+        if (!outbox.admitsCheck()) {
+            return;
+        }
+        List<Command.AdvanceWatermark> unused = new ArrayList<>();
+        appendOrigins.collectUnused(nowMillis, unused);
+        retainOrigins.collectUnused(nowMillis, unused);
+        groups.current().forEachDeduplicationTable((table, filter) -> table.collectUnused(nowMillis, unused));
+        if (!unused.isEmpty()) {
+            unused.sort(Comparator.comparing(Command.AdvanceWatermark::source) // [deterministic replicas]
+                    .thenComparingLong(Command.AdvanceWatermark::incarnation)
+                    .thenComparingLong(Command.AdvanceWatermark::floor));
+            outbox.add(new OutboxEffect.CheckPublishers(List.copyOf(unused)));
+        }
+    }
+
+    /** * Returns the time at which the next Tick has work. A Tick is always due while there are outbox entries to list, or
      * Shared Subscription groups, which repeat lost notifications.
      *
      * @param quiet whether the bucket has had no work for long, so that empty groups have nothing left to repeat

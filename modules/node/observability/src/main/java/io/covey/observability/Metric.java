@@ -642,10 +642,9 @@ public enum Metric {
     ORIGINS_FORGOTTEN(
             Kind.GAUGE,
             "mqtt_qos2_publishers_forgotten",
-            "times that an owned partition evicted a publisher's QoS 2 deduplication state, or the message id"
-                    + " of a REST publish, because the table was full",
-            "Growing: too many publishers leave QoS 2 flows unfinished, and their retries may be delivered"
-                    + " twice. See docs/internals/internal-limits.md."),
+            "times that an owned partition evicted deduplication state; from format version 15, only that of sources,"
+                    + " republish sinks and replays, or a REST message id that has failed for an hour",
+            "Growing: retries may be delivered twice. See docs/internals/internal-limits.md."),
     STUCK_SESSIONS(
             Kind.GAUGE,
             "mqtt_stuck_sessions",

@@ -178,6 +178,7 @@ final class PublishResponses {
                                 + " has reached its quota of stored bytes, or its share of a full queue";
                     case RECEIPTS -> "delivery receipts are behind; covey explain names a reader that is full";
                     case QUEUE -> "the queue of a subscriber or a sink is full";
+                    case QOS2 -> "an earlier QoS 2 message of this session still awaits its PUBREL";
                     case STORAGE -> "the disk of a node is full";
                     case BUCKET, NODE -> "the memory of a node or a partition is full";
                     default -> null;

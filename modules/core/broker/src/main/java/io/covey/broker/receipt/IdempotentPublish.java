@@ -17,6 +17,7 @@ import io.covey.protocol.Message;
 import io.covey.protocol.ReasonCode;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Deduplicates one REST publish by its topic and message id [exactly once]. The id's bucket numbers it before the stage
@@ -36,6 +37,7 @@ final class IdempotentPublish implements StageHook {
     private final int partition;
     private final long startedMillis;
     private boolean needsCompletion;
+    private boolean lacksSpace;
 
     private IdempotentPublish(
             EventLoop loop, Lanes lanes, Consumer<Runnable> whenReceived, Publication publication, String id) {
@@ -83,6 +85,7 @@ final class IdempotentPublish implements StageHook {
         } else if (result instanceof Result.Done) {
             publication.dropAsDuplicate();
         } else if (result instanceof Result.QuotaExceeded full) {
+            lacksSpace = true;
             publication.reject(full.quotaReason());
         } else if (publication.message.isTracked()) { // its receipts would be those of the other message too
             publication.reject(ID_IN_USE);
@@ -106,6 +109,11 @@ final class IdempotentPublish implements StageHook {
             }
         }
         return completes;
+    }
+
+    @Override
+    public @Nullable String explainRejection() {
+        return lacksSpace ? "too many message ids are in use; retry later, or raise mqtt.bucket.bytes" : null;
     }
 
     private void complete() {

@@ -105,6 +105,26 @@ public sealed interface OutboxEffect {
         }
     }
 
+    /** Sends each watermark to the outbox's own bucket, if the session of its client has no unfinished QoS 2 publish. */
+    record CheckPublishers(List<Command.AdvanceWatermark> watermarks) implements OutboxEffect {
+        @Override
+        public List<Message> messages() {
+            return List.of();
+        }
+
+        @Override
+        public long bytes() {
+            return watermarks.stream()
+                    .mapToLong(each -> Command.BYTES + 2L * each.source().length())
+                    .sum();
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            ListCodec.write(watermarks, (to, each) -> each.write(to), out.u8(12));
+        }
+    }
+
     /** Sends a {@link GroupCommand.Update}. */
     record UpdateGroup(GroupUpdate update) implements OutboxEffect {
         @Override
@@ -268,7 +288,8 @@ public sealed interface OutboxEffect {
                         in.string(),
                         ListCodec.read(in, SpilledEntry::read),
                         ListCodec.read(in, ByteReader::varLong));
-            default -> throw new UnknownFormatException("an outbox effect", tag, 11);
+            case 12 -> new CheckPublishers(ListCodec.read(in, Command.AdvanceWatermark::read));
+            default -> throw new UnknownFormatException("an outbox effect", tag, 12);
         };
     }
 }

@@ -3,6 +3,7 @@ package io.covey.bucket.deduplication;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.numbering.Derivation;
 import io.covey.bucket.numbering.Issuer;
@@ -15,7 +16,9 @@ import io.covey.protocol.Message;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  * it keeps the numbers at or above the source's low watermark (its floor).
  *
  * <p>A record without numbers is removed {@link #IDLE_MILLIS} after its last use. A record with numbers stays until the
- * publisher completes them, which never happens if its session is deleted first. So when such records exceed 1/16 of
- * the bucket's limit, the least recently used are evicted and counted.
+ * publisher completes them, which never happens if its session is deleted first. So the bucket has its outbox
+ * check unused records against their sessions. When such records exceed 1/16 of the bucket's limit, the clients with the
+ * most numbers are rejected. Only the records of other issuers are evicted, if they alone exceed that share.
  */
 public final class DeduplicationTable {
     /** How long to keep the record of a source that has no unfinished publishes. */
@@ -36,6 +40,17 @@ public final class DeduplicationTable {
     private static final int UNFINISHED_SHARE = 16;
 
     private static final int RECORD_BYTES = 192;
+
+    /** How long a record is unused before it is checked. No attempt of its publishes is in flight by then. */
+    static final long UNUSED_MILLIS = 300_000;
+
+    private static final int CHECKED_MAX = 256;
+
+    /** In a full table, a client may hold 1/1,024 of what is left up to a quarter of the bucket's limit. */
+    private static final int CLIENT_SHARE = 1_024;
+
+    /** What a client may always hold. These numbers take about as much memory as their record. */
+    static final int NUMBERS_MIN = 32;
 
     private final MemoryAccount memoryAccount;
 
@@ -48,6 +63,10 @@ public final class DeduplicationTable {
     private final FormerPartitions former = new FormerPartitions(this);
 
     private long unfinishedBytes;
+
+    /** The part of {@link #unfinishedBytes} that no client has numbered. */
+    private long internalBytes;
+
     private long evicted;
     /** False while no record can be one of {@link #rejectInOrder}. It only saves lookups, so it is not replicated. */
     private boolean mayHaveRejections;
@@ -61,12 +80,14 @@ public final class DeduplicationTable {
         private static final long[] NONE = {};
 
         private final long incarnation;
+        private final boolean ofClient;
         private long floor;
         private long[] numbers = NONE;
         private int size;
         private long usedAtMillis;
 
-        SourceRecord(long incarnation, long floor) {
+        SourceRecord(String source, long incarnation, long floor) {
+            this.ofClient = Issuer.clientIdOf(source) != null;
             this.incarnation = incarnation;
             this.floor = floor;
         }
@@ -94,6 +115,11 @@ public final class DeduplicationTable {
 
         private boolean contains(long number) {
             return Arrays.binarySearch(numbers, 0, size, number) >= 0;
+        }
+
+        private int countBelow(long number) {
+            int place = Arrays.binarySearch(numbers, 0, size, number);
+            return place >= 0 ? place : -place - 1;
         }
 
         private void add(long number) {
@@ -147,7 +173,7 @@ public final class DeduplicationTable {
     public void record(DeduplicationId origin, long nowMillis) {
         SourceRecord seen = remove(origin.source());
         if (seen == null || seen.isReplacedBy(origin)) {
-            seen = new SourceRecord(origin.incarnation(), origin.floor());
+            seen = new SourceRecord(origin.source(), origin.incarnation(), origin.floor());
         }
         seen.raiseFloor(origin.floor());
         seen.add(origin.number());
@@ -174,6 +200,9 @@ public final class DeduplicationTable {
      */
     public @Nullable QuotaReason rejectInOrder(
             @Nullable DeduplicationId origin, @Nullable QuotaReason own, long nowMillis) {
+        if (origin != null && own == null && holdsTooMany(origin)) {
+            return QuotaReason.QOS2;
+        }
         if (origin == null || (own == null && !mayHaveRejections) || !isRetriedInOrder(origin)) {
             return own;
         }
@@ -209,6 +238,20 @@ public final class DeduplicationTable {
         return QuotaReason.TENANT;
     }
 
+    /**
+     * Returns whether a client must complete earlier publishes first. Later ones do not count, so that the resend of the
+     * oldest always passes.
+     */
+    public boolean holdsTooMany(DeduplicationId origin) {
+        SourceRecord seen = exceedsQuota() && keepsIds() ? unfinished.get(origin.source()) : null;
+        if (seen == null || !seen.ofClient || seen.isReplacedBy(origin)) {
+            return false;
+        }
+        long freeBytes = memoryAccount.limits().bucketBytesMax() / 4 - unfinishedBytes;
+        return seen.countBelow(origin.number()) - seen.countBelow(origin.floor())
+                >= Math.max(NUMBERS_MIN, freeBytes / CLIENT_SHARE / Long.BYTES);
+    }
+
     private boolean followsRejected(DeduplicationId origin, String key) {
         SourceRecord rejected = find(key);
         if (rejected == null) {
@@ -240,7 +283,8 @@ public final class DeduplicationTable {
     }
 
     /**
-     * Removes idle records that have timed out, and evicts records of unfinished publishes if they exceed their quota.
+     * Removes idle records that have timed out. Before {@link FormatVersion#KEPT_IDS}, also evicts records of unfinished
+     * publishes if they exceed their quota.
      *
      * @param recordsMax the maximum number of records of each kind to remove
      */
@@ -252,22 +296,57 @@ public final class DeduplicationTable {
             }
             remove(oldest.getKey());
         }
-        for (int i = 0; i < recordsMax && exceedsQuota(); i++) {
+        for (int i = 0; i < recordsMax && exceedsQuota() && !keepsIds(); i++) {
             remove(first(unfinished).getKey());
             evicted++;
         }
     }
 
-    private boolean exceedsQuota() {
-        return unfinishedBytes > memoryAccount.limits().bucketBytesMax() / UNFINISHED_SHARE;
+    /**
+     * Adds a watermark for each of the oldest unused records, which is valid if the client has no unfinished publish. Those
+     * records count as used again.
+     */
+    public void collectUnused(long nowMillis, List<Command.AdvanceWatermark> unused) {
+        for (int i = 0; i < CHECKED_MAX && checkDueMillis() <= nowMillis; i++) {
+            String source = first(unfinished).getKey();
+            boolean evicts = internalBytes > quotaBytes();
+            SourceRecord seen = Objects.requireNonNull(remove(source));
+            if (seen.ofClient) {
+                unused.add(new Command.AdvanceWatermark(source, seen.incarnation, seen.numbers[seen.size - 1] + 1));
+            }
+            if (seen.ofClient || !evicts) {
+                put(source, seen, nowMillis);
+            } else {
+                evicted++;
+            }
+        }
     }
 
-    /** Returns the time at which {@link #drop} next has work, or {@link Message#NEVER}. */
+    private long checkDueMillis() {
+        return unfinishedBytes > quotaBytes() / 2 && keepsIds()
+                ? first(unfinished).getValue().usedAtMillis + UNUSED_MILLIS
+                : Message.NEVER;
+    }
+
+    private boolean keepsIds() {
+        return memoryAccount.hasFormat(FormatVersion.KEPT_IDS);
+    }
+
+    private long quotaBytes() {
+        return memoryAccount.limits().bucketBytesMax() / UNFINISHED_SHARE;
+    }
+
+    private boolean exceedsQuota() {
+        return unfinishedBytes > quotaBytes();
+    }
+
+    /** Returns the time at which {@link #drop} or {@link #collectUnused} next has work, or {@link Message#NEVER}. */
     public long dropDueMillis() {
-        if (exceedsQuota()) {
+        if (exceedsQuota() && !keepsIds()) {
             return 0;
         }
-        return idle.isEmpty() ? Message.NEVER : first(idle).getValue().usedAtMillis + IDLE_MILLIS;
+        return Math.min(
+                checkDueMillis(), idle.isEmpty() ? Message.NEVER : first(idle).getValue().usedAtMillis + IDLE_MILLIS);
     }
 
     /** Returns how many records of unfinished publishes were evicted because they exceeded their quota. */
@@ -289,7 +368,7 @@ public final class DeduplicationTable {
 
     /** Restores a record from a snapshot, which lists the least recently used first. */
     void restore(String source, long incarnation, long floor, long usedAtMillis, long[] numbers) {
-        SourceRecord seen = new SourceRecord(incarnation, floor);
+        SourceRecord seen = new SourceRecord(source, incarnation, floor);
         seen.numbers = numbers;
         seen.size = numbers.length;
         put(source, seen, usedAtMillis);
@@ -335,6 +414,7 @@ public final class DeduplicationTable {
         SourceRecord seen = unfinished.remove(source);
         if (seen != null) {
             unfinishedBytes -= bytes(source, seen);
+            internalBytes -= seen.ofClient ? 0 : bytes(source, seen);
         } else {
             seen = idle.remove(source);
         }
@@ -350,6 +430,7 @@ public final class DeduplicationTable {
         if (seen.size > 0) {
             unfinished.put(source, seen);
             unfinishedBytes += bytes(source, seen);
+            internalBytes += seen.ofClient ? 0 : bytes(source, seen);
         } else {
             idle.put(source, seen);
         }

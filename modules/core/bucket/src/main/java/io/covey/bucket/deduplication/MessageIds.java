@@ -4,6 +4,7 @@ import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.numbering.TimeScale;
 import io.covey.protocol.ByteReader;
@@ -30,6 +31,7 @@ public final class MessageIds {
     /** How long an id may keep its number without completing. Receivers store all later numbers until then. */
     static final long UNFINISHED_MILLIS_MAX = 3_600_000;
 
+    /** More ids are kept only while the node has free memory. */
     static final int IDS_MAX = 8_192;
 
     /** A small bucket keeps only the ids that fit into this fraction of its limit, but at least {@link #IDS_MIN}. */
@@ -97,11 +99,22 @@ public final class MessageIds {
                 : new Result.MessageIdClaimed(number, unfinishedNumbers.first(), known != null, publisher);
     }
 
-    /** Evicts the oldest id that has no attempt in flight, if the table is full. Returns false if there is none. */
+    /**
+     * Returns whether another id fits. Before {@link FormatVersion#KEPT_IDS}, a full table evicts the oldest id that has no
+     * attempt in flight.
+     */
     private boolean makeSpace(long nowMillis) {
         long affordable = memoryAccount.limits().bucketBytesMax() / BUCKET_SHARE / ID_BYTES;
         if (unfinished.size() + complete.size() < Math.max(IDS_MIN, Math.min(IDS_MAX, affordable))) {
             return true;
+        }
+        if (memoryAccount.hasFormat(FormatVersion.KEPT_IDS)) {
+            boolean fits = unfinished.size() + complete.size() < affordable
+                    && memoryAccount.checkPreparedSessionQuota(ID_BYTES) == null;
+            if (!fits) {
+                memoryAccount.countRejected();
+            }
+            return fits;
         }
         Map<UUID, Claim> from = usedAtMillis(unfinished) <= nowMillis - ATTEMPT_MILLIS_MAX ? unfinished : complete;
         if (from.isEmpty()) {
@@ -153,7 +166,7 @@ public final class MessageIds {
 
     /** Removes all ids, because a backup file may have an id without its message. */
     public void clear() {
-        expire(Message.NEVER - 1, IDS_MAX);
+        expire(Message.NEVER - 1, Integer.MAX_VALUE);
     }
 
     public void write(ByteWriter out) {

@@ -83,6 +83,9 @@ public final class DelayedStore {
                         && bytes + delayed.bytes() > memoryAccount.limits().bucketBytesMax() / BUCKET_SHARE);
         QuotaReason quotaReason =
                 full ? QuotaReason.DELAYED_MESSAGES : memoryAccount.checkMessageQuota(delayed.bytes());
+        if (quotaReason == null && origin != null && origins.holdsTooMany(origin)) {
+            quotaReason = QuotaReason.QOS2;
+        }
         if (quotaReason != null) {
             memoryAccount.countRejected();
             return new Result.QuotaExceeded(quotaReason);

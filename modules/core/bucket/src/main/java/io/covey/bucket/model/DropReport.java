@@ -131,7 +131,7 @@ public record DropReport(String receiver, Cause cause, long limit, String topic,
         public static Cause of(QuotaReason quota) {
             return switch (quota) {
                 case QUEUE, SHARE, SESSIONS, RECEIPTS -> REJECTED_BY_QUEUE;
-                case BUCKET -> REJECTED_BY_BUCKET;
+                case BUCKET, QOS2 -> REJECTED_BY_BUCKET;
                 case NODE -> REJECTED_BY_NODE;
                 case TENANT -> REJECTED_BY_TENANT;
                 case STORAGE -> REJECTED_BY_STORAGE;

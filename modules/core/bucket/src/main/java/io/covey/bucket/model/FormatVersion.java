@@ -39,6 +39,9 @@ public final class FormatVersion {
     /** What nobody could send again exceeds the limits that reject publishes, and CONNECT gets the back-pressure. */
     public static final int ACCEPTED_MESSAGES = 15;
 
+    /** Deduplication ids are kept until their flows are complete, and a full table rejects new ones. */
+    public static final int KEPT_IDS = 15;
+
     /** A shard can ask the shards of other nodes to pause the publishers of its slow consumers. */
     public static final int FULL_QUEUES = 15;
 

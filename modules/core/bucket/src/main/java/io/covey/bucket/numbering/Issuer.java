@@ -3,6 +3,7 @@ package io.covey.bucket.numbering;
 import io.covey.bucket.tenant.SharedBacklog;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What has numbered a publish. The source of its deduplication id is the issuer's prefix and a name. A prefix that
@@ -69,6 +70,16 @@ public enum Issuer {
     /** Parses the issuer of a source that may be derived with {@link Derivation#SINK}. */
     public static Issuer ignoringSink(String source) {
         return at(source, Derivation.SINK.skip(source, 0));
+    }
+
+    /** Returns the client that has published under a source with any derivations, or null for another issuer. */
+    public static @Nullable String clientIdOf(String source) {
+        String plain = Derivation.withoutFormerCount(source);
+        int index = 0;
+        for (Derivation derivation : Derivation.values()) {
+            index = derivation.skip(plain, index);
+        }
+        return at(plain, index) == CLIENT ? plain.substring(index + CLIENT.prefix.length()) : null;
     }
 
     public boolean isEvent() {

@@ -93,6 +93,7 @@ public final class Outbox {
     private long lastNumber;
     private long dropped;
     private boolean hasEvents;
+    private boolean hasCheck;
 
     public Outbox(MemoryAccount memoryAccount) {
         this.memoryAccount = memoryAccount;
@@ -140,6 +141,11 @@ public final class Outbox {
     /** Returns whether the next page of client events may be added, which requires that the previous one is finished. */
     public boolean admitsEvents() {
         return !hasEvents && entries.size() < ENTRIES_MAX;
+    }
+
+    /** Returns whether an {@link OutboxEffect.CheckPublishers} may be added. There is one at a time. */
+    public boolean admitsCheck() {
+        return !hasCheck && admitsShared();
     }
 
     /** Returns the publishers of the unfinished delayed messages, one element per message. */
@@ -273,6 +279,7 @@ public final class Outbox {
                     moves.remove(move.from());
                 }
                 hasEvents &= !(effect instanceof OutboxEffect.PublishEvents);
+                hasCheck &= !(effect instanceof OutboxEffect.CheckPublishers);
             }
         }
     }
@@ -360,6 +367,7 @@ public final class Outbox {
     void add(long number, OutboxEffect effect) {
         entries.put(number, effect);
         hasEvents |= effect instanceof OutboxEffect.PublishEvents;
+        hasCheck |= effect instanceof OutboxEffect.CheckPublishers;
         memoryAccount.add(bytes(effect));
         effect.messages().forEach(memoryAccount::holdPayload);
         if (effect instanceof OutboxEffect.PublishWill will) {

@@ -104,7 +104,7 @@ public final class RetainedStore {
         if (origin != null && memoryAccount.hasFormat(ReplayedFormat.ORDERED_REPUBLISHING)) {
             // The retry of a rejected message would replace the later values of its batch [message ordering].
             QuotaReason inOrder = origins.rejectInOrder(origin, quotaReason, nowMillis);
-            quotaReason = quotaReason == null && inOrder != null ? QuotaReason.RETAINED_MESSAGES : quotaReason;
+            quotaReason = quotaReason == null && inOrder == QuotaReason.QUEUE ? QuotaReason.RETAINED_MESSAGES : inOrder;
         }
         if (quotaReason != null) {
             return reject(retain, present, quotaReason, nowMillis);

@@ -151,6 +151,7 @@ final class ResultSamples extends Samples<Result> {
                 new OutboxEffect.TransferToSession(GROUP, "c", 303, message, 304),
                 new OutboxEffect.OfferToConnection(GROUP, "c", 303, SHARD, message),
                 new OutboxEffect.ReturnToGroup(GROUP, "c", 303, List.of(message), true),
+                new OutboxEffect.CheckPublishers(List.of(new Command.AdvanceWatermark("c:p", 303, 304))),
                 new OutboxEffect.PublishEvents(305, List.of(event)),
                 new OutboxEffect.PublishDelayed(303, new DelayedMessage("c", "u", "peer", message)),
                 new OutboxEffect.UpdateGroup(new GroupUpdate.Delete(QUEUE)),

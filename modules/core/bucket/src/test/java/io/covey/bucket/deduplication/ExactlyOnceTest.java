@@ -10,9 +10,12 @@ import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.QuotaReason;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** The publisher's bucket numbers incoming QoS 2 messages, and other buckets recognise repeats by these numbers [exactly once]. */
@@ -192,8 +195,40 @@ class ExactlyOnceTest {
     }
 
     @Test
-    void unfinishedRecordsAreForgottenOnlyForWantOfRoomTheLongestUnusedFirst() {
+    void aFullTableKeepsItsRecordsAndRejectsTheClientThatHoldsTheMost() { // [MQTT-4.3.3-10]
         TestBucket small = new TestBucket(new BucketLimits(100, 1 << 20, 64 << 10, 2));
+        small.subscribe("c", small.connect("c").epoch(), "a", QoS.EXACTLY_ONCE);
+        Function<DeduplicationId, Result.Appended> append =
+                id -> small.runQuietly(new Command.Append(small.message("a", "m", QoS.EXACTLY_ONCE), "p", id));
+        for (int i = 0; i < 40; i++) {
+            assertThat(append.apply(DeduplicationId.ofClient("p" + i, 1, 1, 1)).refused())
+                    .isNull();
+        }
+        for (int number = 2; number < 2 + DeduplicationTable.NUMBERS_MIN; number++) {
+            assertThat(append.apply(DeduplicationId.ofClient("stuck", 1, number, 1))
+                            .refused())
+                    .isNull();
+        }
+        small.advanceSeconds(DeduplicationTable.UNUSED_MILLIS / 1_000);
+        assertThat(small.tick()).hasSize(1);
+        small.restart();
+
+        assertThat(append.apply(DeduplicationId.ofClient("p0", 1, 1, 1)).matched())
+                .isZero();
+        assertThat(append.apply(DeduplicationId.ofClient("stuck", 1, 100, 1)).refused())
+                .isEqualTo(QuotaReason.QOS2);
+        assertThat(append.apply(DeduplicationId.ofClient("new", 1, 1, 1)).refused())
+                .isNull();
+        assertThat(append.apply(DeduplicationId.ofClient("stuck", 1, 1, 1)).refused())
+                .isNull();
+        assertThat(append.apply(DeduplicationId.ofClient("stuck", 1, 100, 100)).refused())
+                .isNull();
+    }
+
+    @Test
+    void atFormat14AFullTableEvictsTheLeastRecentlyUsedRecords() {
+        TestBucket small = new TestBucket(new BucketLimits(100, 1 << 20, 64 << 10, 2));
+        small.format = FormatVersion.OLDEST;
         long epoch = small.connect("c").epoch();
         small.subscribe("c", epoch, "a", QoS.EXACTLY_ONCE);
         for (int i = 0; i < 40; i++) {

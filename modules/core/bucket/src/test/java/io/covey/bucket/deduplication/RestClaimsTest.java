@@ -3,6 +3,7 @@ package io.covey.bucket.deduplication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.bucket.TestBucket;
+import io.covey.bucket.batch.MemoryPressure;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.EventCommand;
@@ -10,6 +11,7 @@ import io.covey.bucket.command.EventCommand.LockResponses.Action;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.ByteReader;
 import java.util.HexFormat;
 import java.util.UUID;
@@ -43,7 +45,31 @@ class RestClaimsTest {
     }
 
     @Test
-    void aFullTableEvictsOnlyIdsWithoutAnAttemptInFlight() {
+    void aFullTableRejectsNewIdsUntilOldOnesExpire() {
+        bucket.active = BucketLimits.builder().bucketBytesMax(1 << 20).build();
+        fill(400, key -> claim(key, false));
+        fill(400, key -> claim(key, true));
+        bucket.advanceSeconds(MessageIds.WINDOW_MILLIS / 1_000 - 1);
+
+        assertThat(bucket.answer(claim(-1, false))).isInstanceOf(Result.QuotaExceeded.class);
+        assertThat(bucket.answer(claim(0, false))).isEqualTo(EmptyResults.DONE);
+        bucket.advanceSeconds(1);
+        bucket.tick();
+        assertThat(bucket.answer(claim(-1, false))).isInstanceOf(Result.MessageIdClaimed.class);
+        checkAllExpire();
+    }
+
+    @Test
+    void aLargeTableGrowsOnlyWhileTheNodeHasFreeMemory() {
+        fill(MessageIds.IDS_MAX, key -> claim(key, false));
+        assertThat(bucket.answer(claim(-1, false))).isInstanceOf(Result.MessageIdClaimed.class);
+        bucket.room = MemoryPressure.SESSIONS;
+        assertThat(bucket.answer(claim(-2, false))).isInstanceOf(Result.QuotaExceeded.class);
+    }
+
+    @Test
+    void atFormat14AFullTableEvictsOnlyIdsWithoutAnAttemptInFlight() {
+        bucket.format = FormatVersion.OLDEST;
         fill(MessageIds.IDS_MAX, key -> claim(key, false));
         bucket.restart();
         assertThat(bucket.answer(claim(-1, false))).isInstanceOf(Result.QuotaExceeded.class);
