@@ -186,6 +186,9 @@ public final class Bucket {
                 formatAfter,
                 // Every recovery starts a generation, and no replica can detect whether it has lost batches.
                 after.generation() != version.generation());
+        if (step.skipsNumbers()) { // the first batch of a generation
+            state.memoryAccount().drops().promote(!applyContext.isMember().test(owner), timeMillis());
+        }
         state.memoryAccount().setObserver(applyContext.observer());
         state.memoryAccount().drops().start();
         boolean mayLose = SyncRules.mayLose(batch, state.sessions());
@@ -309,7 +312,9 @@ public final class Bucket {
         if (!replicaVersion().precedes(step) || !isNext(batch, last) || step.format() < format) {
             return false;
         }
+        state.memoryAccount().drops().start();
         mutate(batch.forLog(), step); // skip queries: a backup's results are unused, and some queries scan all sessions
+        state.memoryAccount().drops().stopAsBackup(timeMillis());
         state.takeEvictionCounts(); // discard the counts: the owner reports them
         return true;
     }
@@ -692,6 +697,11 @@ public final class Bucket {
      */
     public List<DropReport> takeDrops() {
         return state.memoryAccount().drops().take();
+    }
+
+    /** Returns the last drops of a failed owner by cause, after this replica's first batch as the owner. Only once. */
+    public List<DropReport> takeInheritedDrops() {
+        return state.memoryAccount().drops().takeInherited();
     }
 
     /** Returns a hash of the whole state, which tests use to compare replicas. */

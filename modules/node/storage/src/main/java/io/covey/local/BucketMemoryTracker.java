@@ -23,6 +23,8 @@ import java.util.function.ObjIntConsumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the memory use of all bucket replicas on this node, and derives the memory pressure level from it. Each
@@ -30,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * gets a batch every few seconds. Thread-safe.
  */
 public final class BucketMemoryTracker {
+    private static final Logger LOG = LoggerFactory.getLogger(BucketMemoryTracker.class);
+
     /**
      * The interval between the slices of the scan for the oldest message.
      */
@@ -381,6 +385,10 @@ public final class BucketMemoryTracker {
         if (bucket.isDeliveryThrottled()) {
             delivery.countThrottledBatch();
         }
+        ReplicaUsage earlier = replicas.get(partition);
+        if (earlier == null || !earlier.owned) {
+            logInheritedDrops(partition, bucket);
+        }
         payloads.track(partition, bucket);
         delivery.track(partition, bucket.deliveryBytes(), bucket.stalledDeliveryBytes());
         state.track(partition, bucket);
@@ -409,6 +417,16 @@ public final class BucketMemoryTracker {
             if (now.sessions().expired() > before.sessions().expired()) {
                 expired.accept(now.sessions().expired() - before.sessions().expired());
             }
+        }
+    }
+
+    private static void logInheritedDrops(int partition, Bucket bucket) {
+        for (DropReport drop : bucket.takeInheritedDrops()) {
+            LOG.info(
+                    "the previous owner of a partition may not have logged its last drops; partition={} count={} reason={}",
+                    partition,
+                    drop.count(),
+                    drop.cause().reason());
         }
     }
 

@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sums up the drops of the batch that the owner applies. Backups and log recovery apply the same batches but record
- * nothing, so that a cluster reports each drop once. Allocates nothing for a batch without drops.
+ * Sums up the drops of the batch that the owner applies. Backups and log recovery apply the same batches, but report
+ * their counts only if the owner fails. Allocates nothing for a batch without drops.
  */
 public final class DropRecorder {
     private record Key(String receiver, DropReport.Cause cause, long limit) {}
@@ -19,6 +19,8 @@ public final class DropRecorder {
     private @Nullable Consumer<DropReport> events;
     private boolean recording;
     private @Nullable Map<Key, DropReport> drops;
+    private @Nullable RecentDrops recent;
+    private List<DropReport> inherited = List.of();
 
     /**
      * Starts recording a batch. Discards the drops of earlier batches, which bounds memory if they are never collected.
@@ -30,6 +32,34 @@ public final class DropRecorder {
 
     public void stop() {
         recording = false;
+    }
+
+    /** Stops recording a batch that another node has applied as the owner, and keeps only its counts. */
+    public void stopAsBackup(long nowMillis) {
+        recording = false;
+        if (drops != null) {
+            RecentDrops counts = recent == null ? new RecentDrops() : recent;
+            take().forEach(drop -> counts.add(drop, nowMillis));
+            recent = counts;
+        }
+    }
+
+    /**
+     * Records that this replica has become the owner.
+     *
+     * @param failed whether the previous owner has left the cluster
+     * @param lastBatchMillis the time of the previous owner's last batch
+     */
+    public void promote(boolean failed, long lastBatchMillis) {
+        inherited = failed && recent != null ? recent.before(lastBatchMillis) : List.of();
+        recent = null;
+    }
+
+    /** Returns and clears the counts that the previous owner may not have logged. */
+    public List<DropReport> takeInherited() {
+        List<DropReport> taken = inherited;
+        inherited = List.of();
+        return taken;
     }
 
     /** Passes all drops, on every replica, to the recorder of client events. */

@@ -5,6 +5,7 @@ import static io.covey.bucket.TestBucket.SHARD_A;
 import static io.covey.bucket.TestBucket.SHARD_B;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.bucket.ApplyContext;
 import io.covey.bucket.TestBucket;
 import io.covey.bucket.TestMember;
 import io.covey.bucket.batch.Batch;
@@ -26,6 +27,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every way in which a bucket drops an acknowledged message is reported, by the owner only. */
 class DropsTest {
@@ -117,6 +119,27 @@ class DropsTest {
         bucket.room = MemoryPressure.NOTHING;
         enqueue(epoch, sized(1));
         assertDrops(new DropReport("c", Cause.NODE_FULL, 0, "a", 1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aBackupReportsTheLastDropsOfAnOwnerThatHasFailed(boolean failed) {
+        bucket = new TestBucket(LIMITS.withQueueOverflow(QueueOverflow.DROP_NEWEST));
+        online("c", NEVER_EXPIRES, QueueLimits.BUCKET_DEFAULTS);
+        publish(10);
+        bucket.advanceSeconds(120);
+        publish(2);
+        bucket.advanceSeconds(59);
+        publish(3);
+
+        ApplyContext successor = new ApplyContext(
+                bucket.self + 1, 1, true, node -> !failed || node != bucket.self, bucket.nowMillis + 500_000);
+        bucket.backup.apply(new Batch(TestBucket.SHARD_B, 1, 0, List.of(new Command.Tick())), successor);
+
+        assertThat(bucket.backup.takeDrops()).isEmpty();
+        assertThat(bucket.backup.takeInheritedDrops())
+                .isEqualTo(failed ? List.of(new DropReport("", Cause.QUEUE_MESSAGES, 0, "", 5)) : List.of());
+        assertThat(bucket.backup.takeInheritedDrops()).isEmpty();
     }
 
     private void enqueue(long epoch, Message message) {
