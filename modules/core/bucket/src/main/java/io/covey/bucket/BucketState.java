@@ -13,6 +13,7 @@ import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.command.GroupCommand;
 import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.MaintenanceCommand;
+import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.command.SpaceCommand;
@@ -34,6 +35,7 @@ import io.covey.bucket.legacy.Format14Eviction;
 import io.covey.bucket.legacy.Format8Groups;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.move.QueueMoves;
 import io.covey.bucket.numbering.Derivation;
 import io.covey.bucket.numbering.Issuer;
@@ -56,6 +58,8 @@ import io.covey.bucket.session.SubscriptionIndex;
 import io.covey.bucket.spill.QueueSpiller;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Message;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.LongStream;
@@ -208,6 +212,8 @@ public final class BucketState {
             events.mute(issuer.mayStemFromEvent());
             memoryAccount.setAppendsReceipt(issuer == Issuer.RECEIPT);
             memoryAccount.setFromOutbox(issuer.isOutbox());
+            memoryAccount.setAccepted(issuer == Issuer.OUTBOX || issuer == Issuer.EVENT);
+            memoryAccount.setAppendsEvent(issuer == Issuer.EVENT);
         }
     }
 
@@ -217,6 +223,8 @@ public final class BucketState {
             events.mute(false);
             memoryAccount.setAppendsReceipt(false);
             memoryAccount.setFromOutbox(false);
+            memoryAccount.setAppendsEvent(false);
+            memoryAccount.setAccepted(false);
         }
     }
 
@@ -226,10 +234,32 @@ public final class BucketState {
                 : result;
     }
 
+    /**
+     * Reports a client event that is stored in a full bucket as rejected, so that its page is retried until there is
+     * space. A real rejection would let the later events of the page pass it [ordered events].
+     */
+    private Result pauseEvents(Result result) {
+        QuotaReason full = memoryAccount.checkEventQuota();
+        if (full != null && result instanceof Result.Appended stored) {
+            return new Result.Appended(stored.recipients(), stored.matched(), stored.dropped(), full, stored.logged());
+        }
+        return full != null && result instanceof Result.SinksAppended stored
+                ? new Result.SinksAppended(stored.timeMillis(), stored.dispatched(), full)
+                : result;
+    }
+
     private Result append(Command.Append append, long nowMillis) {
+        if (append.origin() == null) {
+            return queue(append, nowMillis);
+        }
         setOrigin(append.origin());
-        Result.Appended result = paced(queues.append(append, nowMillis), append.message());
+        Result result = pauseEvents(queue(append, nowMillis));
         clearOrigin(append.origin());
+        return result;
+    }
+
+    private Result queue(Command.Append append, long nowMillis) {
+        Result.Appended result = paced(queues.append(append, nowMillis), append.message());
         return append.shared().isEmpty()
                 ? result
                 : groups.queues().redirect(result, append.shared(), append.origin(), nowMillis);
@@ -237,15 +267,22 @@ public final class BucketState {
 
     private Result appendToGroup(GroupCommand.Append append, long nowMillis) {
         setOrigin(append.origin());
-        Result result = groups.queues().append(append, nowMillis);
+        Result result = pauseEvents(groups.queues().append(append, nowMillis));
         clearOrigin(append.origin());
         return result instanceof Result.Appended appended ? paced(appended, append.message()) : result;
     }
 
     private Result appendToSinks(Command.AppendToSinks append, long nowMillis) {
         setOrigin(append.origin());
-        Result result = sinks.append(append, batchOwner, nowMillis);
+        Result result = pauseEvents(sinks.append(append, batchOwner, nowMillis));
         clearOrigin(append.origin());
+        return result;
+    }
+
+    private Result enqueueRetained(Command.EnqueueRetained enqueue, long nowMillis) {
+        memoryAccount.setAccepted(true);
+        Result result = queues.enqueue(enqueue, nowMillis);
+        memoryAccount.setAccepted(false);
         return result;
     }
 
@@ -265,8 +302,9 @@ public final class BucketState {
             case CLOSE_SESSION -> sessions.close((Command.CloseSession) command, nowMillis);
             case SUBSCRIBE -> connections.subscribe((Command.Subscribe) command, nowMillis);
             case UNSUBSCRIBE -> connections.unsubscribe((Command.Unsubscribe) command, nowMillis);
-            case ENQUEUE_RETAINED -> queues.enqueue((Command.EnqueueRetained) command, nowMillis);
+
             case FINISH_RETAINED -> connections.finishRetained((Command.FinishRetained) command);
+            case ENQUEUE_RETAINED -> enqueueRetained((Command.EnqueueRetained) command, nowMillis);
             case FETCH -> queues.fetch((Command.Fetch) command, nowMillis);
             case WITHHOLD -> sessions.withheld().withhold((Command.Withhold) command, nowMillis);
 
@@ -425,13 +463,29 @@ public final class BucketState {
         retained.dropExpired(nowMillis, TICK_RECORDS_MAX);
         appendOrigins.drop(nowMillis, TICK_RECORDS_MAX);
         retainOrigins.drop(nowMillis, TICK_RECORDS_MAX);
+        checkPublishers(nowMillis);
         messageIds.expire(nowMillis, TICK_RECORDS_MAX);
         responseLocks.expire(nowMillis);
         return new Result.TickResult(outbox.oldest());
     }
 
-    /**
-     * Returns the time at which the next Tick has work. A Tick is always due while there are outbox entries to list, or
+    private void checkPublishers(long nowMillis) {
+        if (!outbox.admitsCheck()) {
+            return;
+        }
+        List<Command.AdvanceWatermark> unused = new ArrayList<>();
+        appendOrigins.collectUnused(nowMillis, unused);
+        retainOrigins.collectUnused(nowMillis, unused);
+        groups.current().forEachDeduplicationTable((table, filter) -> table.collectUnused(nowMillis, unused));
+        if (!unused.isEmpty()) {
+            unused.sort(Comparator.comparing(Command.AdvanceWatermark::source) // [deterministic replicas]
+                    .thenComparingLong(Command.AdvanceWatermark::incarnation)
+                    .thenComparingLong(Command.AdvanceWatermark::floor));
+            outbox.add(new OutboxEffect.CheckPublishers(List.copyOf(unused)));
+        }
+    }
+
+    /** * Returns the time at which the next Tick has work. A Tick is always due while there are outbox entries to list, or
      * Shared Subscription groups, which repeat lost notifications.
      *
      * @param quiet whether the bucket has had no work for long, so that empty groups have nothing left to repeat

@@ -699,8 +699,8 @@ public sealed interface Command {
     }
 
     /**
-     * Queues the retained messages for a session's new subscription. Messages that exceed the queue or bucket limit are
-     * dropped and counted.
+     * Queues the retained messages for a session's new subscription. Messages that a policy drops, or that exceed the
+     * reserve of sessions, are counted.
      *
      * @param cursors those that the items advance. They change in the same command, so that no item is queued twice
      */

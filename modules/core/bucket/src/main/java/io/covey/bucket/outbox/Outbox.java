@@ -6,6 +6,7 @@ import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.Will;
 import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.ByteReader;
@@ -92,6 +93,7 @@ public final class Outbox {
     private long lastNumber;
     private long dropped;
     private boolean hasEvents;
+    private boolean hasCheck;
 
     public Outbox(MemoryAccount memoryAccount) {
         this.memoryAccount = memoryAccount;
@@ -116,7 +118,7 @@ public final class Outbox {
         boolean first = !wills.containsKey(clientId);
         if (!memoryAccount.hasFormat(ReplayedFormat.WILL_BACKLOGS)) {
             add(effect);
-        } else if (first || willCount - wills.size() < ENTRIES_MAX) {
+        } else if (admitsWill(clientId) || memoryAccount.hasFormat(FormatVersion.ACCEPTED_MESSAGES)) {
             long number = addBounded(effect);
             if (first && createdBytes > CREATED_BYTES_MAX) {
                 unlistedWills.add(number);
@@ -124,6 +126,11 @@ public final class Outbox {
         } else {
             dropped++;
         }
+    }
+
+    /** Returns whether a client may connect with another will. Its first pending one is always allowed. */
+    public boolean admitsWill(String clientId) {
+        return willCount - wills.size() < ENTRIES_MAX || !wills.containsKey(clientId);
     }
 
     /** Returns whether Shared Subscriptions and delayed messages, which can wait, may add an entry. */
@@ -134,6 +141,11 @@ public final class Outbox {
     /** Returns whether the next page of client events may be added, which requires that the previous one is finished. */
     public boolean admitsEvents() {
         return !hasEvents && entries.size() < ENTRIES_MAX;
+    }
+
+    /** Returns whether an {@link OutboxEffect.CheckPublishers} may be added. There is one at a time. */
+    public boolean admitsCheck() {
+        return !hasCheck && admitsShared();
     }
 
     /** Returns the publishers of the unfinished delayed messages, one element per message. */
@@ -267,6 +279,7 @@ public final class Outbox {
                     moves.remove(move.from());
                 }
                 hasEvents &= !(effect instanceof OutboxEffect.PublishEvents);
+                hasCheck &= !(effect instanceof OutboxEffect.CheckPublishers);
             }
         }
     }
@@ -354,6 +367,7 @@ public final class Outbox {
     void add(long number, OutboxEffect effect) {
         entries.put(number, effect);
         hasEvents |= effect instanceof OutboxEffect.PublishEvents;
+        hasCheck |= effect instanceof OutboxEffect.CheckPublishers;
         memoryAccount.add(bytes(effect));
         effect.messages().forEach(memoryAccount::holdPayload);
         if (effect instanceof OutboxEffect.PublishWill will) {

@@ -18,6 +18,7 @@ import io.covey.bucket.model.MemoryShare;
 import io.covey.bucket.model.Partitions;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.RetainedKind;
+import io.covey.bucket.numbering.Issuer;
 import io.covey.bucket.queue.FragmentSection;
 import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.session.RouteCounts;
@@ -103,7 +104,7 @@ public final class RetainedStore {
         if (origin != null && memoryAccount.hasFormat(ReplayedFormat.ORDERED_REPUBLISHING)) {
             // The retry of a rejected message would replace the later values of its batch [message ordering].
             QuotaReason inOrder = origins.rejectInOrder(origin, quotaReason, nowMillis);
-            quotaReason = quotaReason == null && inOrder != null ? QuotaReason.RETAINED_MESSAGES : quotaReason;
+            quotaReason = quotaReason == null && inOrder == QuotaReason.QUEUE ? QuotaReason.RETAINED_MESSAGES : inOrder;
         }
         if (quotaReason != null) {
             return reject(retain, present, quotaReason, nowMillis);
@@ -173,6 +174,10 @@ public final class RetainedStore {
             }
             boolean needsMemory = AdminRecords.isSpread(topic) && (newTopic || added > UPDATE_GROWTH_BYTES_MAX);
             return needsMemory ? memoryAccount.checkPreparedSessionQuota(0) : null;
+        }
+        if (DeduplicationId.issuerOf(retain.origin()) == Issuer.OUTBOX
+                && memoryAccount.hasFormat(FormatVersion.ACCEPTED_MESSAGES)) {
+            return memoryAccount.checkSessionQuota(added); // a will or a delayed message [MQTT-3.1.2-15]
         }
         BucketLimits limits = memoryAccount.limits();
         boolean small = (index.size() >= limits.retainedMessagesMax() || bytes + added > limits.retainedBytesMax())

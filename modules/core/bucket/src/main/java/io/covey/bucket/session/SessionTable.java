@@ -25,6 +25,7 @@ import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.tenant.FairShare;
 import io.covey.protocol.Message;
 import io.covey.protocol.topic.EventKind;
+import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.ShardAddress;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -162,7 +163,10 @@ public final class SessionTable {
         if (present != null && present.isSinkQueue() && !open.queue().equals(QueueLimits.SINK)) {
             return new Result.BoundToOtherUser();
         }
-        Result no = present == null ? checkQuota(open) : arbitrateTakeover(present, open);
+        Result no = open.will() == null && open.client() == null ? null : checkPending(open, present);
+        if (no == null) {
+            no = present == null ? checkQuota(open) : arbitrateTakeover(present, open);
+        }
         if (no != null) {
             return no;
         }
@@ -286,6 +290,41 @@ public final class SessionTable {
     /** Returns the sessions whose client ids are reserved for sinks, oldest first. */
     public Collection<SessionState> reserved() {
         return reserved;
+    }
+
+    /** Returns a rejection if the connection would cause something that cannot be dropped and has no space (ADR 0049). */
+    private @Nullable Result checkPending(Command.OpenSession open, @Nullable SessionState present) {
+        QuotaReason quotaReason =
+                memoryAccount.hasFormat(FormatVersion.ACCEPTED_MESSAGES) ? exceededByPending(open, present) : null;
+        if (quotaReason == null) {
+            return null;
+        }
+        memoryAccount.countRejected();
+        return new Result.QuotaExceeded(quotaReason);
+    }
+
+    private @Nullable QuotaReason exceededByPending(Command.OpenSession open, @Nullable SessionState present) {
+        if (events.isFullFor(open.clientId()) && !mayFreeSpace(present)) {
+            return QuotaReason.RECEIPTS;
+        }
+        Will will = open.will();
+        if (will == null) {
+            return null;
+        }
+        if (present == null
+                && will.message().retain()
+                && !memoryAccount.limits().admits(MemoryShare.RETAINED, true)) {
+            return QuotaReason.RETAINED_BYTES;
+        }
+        return outbox.admitsWill(open.clientId()) ? null : QuotaReason.QUEUE;
+    }
+
+    /** Returns whether a session may consume the backlog for which the client events wait. */
+    private static boolean mayFreeSpace(@Nullable SessionState session) {
+        DurableState durable = session == null ? null : session.durable();
+        return durable != null
+                && (durable.queue().messages() > 0
+                        || durable.subscriptions().stream().anyMatch(each -> TopicFilters.isShared(each.filter())));
     }
 
     /** Returns a rejection if a new session would exceed a quota, otherwise null. */

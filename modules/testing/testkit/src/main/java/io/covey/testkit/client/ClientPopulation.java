@@ -37,6 +37,7 @@ public final class ClientPopulation {
     private final List<GroupProbe> probes = new ArrayList<>();
     private @Nullable SimulatedEventReader auditor;
     private boolean calm;
+    private boolean overfills;
 
     public ClientPopulation(EventQueue events, Scenario scenario, SimulatedClient.Environment world) {
         this.events = events;
@@ -44,9 +45,14 @@ public final class ClientPopulation {
         this.world = world;
     }
 
+    /** Adds the messages that exceed small queues, because nobody could send them again. Call it first. */
+    public void overfillQueues() {
+        overfills = true;
+    }
+
     /** Adds subscribers to client events, unless the queues are so small that they would drop them. */
     public void readEvents() {
-        if (!scenario.has(Feature.SMALL_QUEUES)) {
+        if (!scenario.has(Feature.SMALL_QUEUES) || overfills) {
             auditor = new SimulatedEventReader(world, "auditor", "$events/#", SessionOptions.PERSISTENT);
             all.add(auditor);
             all.add(new SimulatedEventReader(
@@ -114,7 +120,7 @@ public final class ClientPopulation {
         subscribers();
         groups();
         publishers();
-        if (scenario.has(Feature.WILLS)) {
+        if (scenario.has(Feature.WILLS) || overfills) {
             subscriber("heir", "w/#", QoS.EXACTLY_ONCE, SessionOptions.PERSISTENT);
             for (int i = 0; i < 3; i++) {
                 all.add(new SimulatedWillClient(world, "mortal" + i));
