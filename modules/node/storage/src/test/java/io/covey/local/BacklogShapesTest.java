@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Checks the deliveries and the resources of generated offline fleets. A seed repeats the fleet and its messages, but
  * not the timing of the node's threads. {@code -Dcovey.backlog.seed} and {@code -Dcovey.backlog.seeds} choose others.
  */
-@Tag("slow")
+@Tag("memory")
 @Timeout(600)
 class BacklogShapesTest {
     /** The constant of [spillable backlogs], including the runs of three further owners. */

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(180)
 @BesideOthers
+@Tag("memory")
 class AbandonedSessionsTest {
     private static final int SESSIONS = 100;
     private static final int MESSAGES = 1_000;

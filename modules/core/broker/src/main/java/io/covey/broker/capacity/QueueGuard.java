@@ -80,7 +80,7 @@ public final class QueueGuard implements PublishFeatures.Capacity {
 
     @Override
     public void attach(Publication publication) {
-        if (watching || !shortages.isEmpty()) {
+        if (watching || shortages.any) {
             guard(publication);
         }
     }

@@ -38,6 +38,9 @@ public final class Shortages {
     private long sentAtMillis;
     private boolean evicting;
 
+    /** Whether any node has announced a shortage. Every publish reads it. */
+    boolean any;
+
     /** At most one callback per publisher, whose pending publishes count in the memory account. */
     private List<Runnable> waiting = new ArrayList<>();
 
@@ -49,10 +52,6 @@ public final class Shortages {
         this.state = state;
         this.link = link;
         this.timer = new RepeatingTimer(loop, status, () -> !own.isEmpty() || !byNode.isEmpty(), this::tick);
-    }
-
-    boolean isEmpty() {
-        return byNode.isEmpty();
     }
 
     /** Returns the shortages that have fair shares. */
@@ -113,6 +112,7 @@ public final class Shortages {
                 .toList();
         all = announced.stream().filter(each -> !each.equals(Shortage.EVICTING)).toList();
         evicting = all.size() < announced.size();
+        any = !announced.isEmpty();
         if (!evicting && !waiting.isEmpty() && status.mayServe()) {
             List<Runnable> resumed = waiting;
             waiting = new ArrayList<>();

@@ -50,6 +50,7 @@ public final class Admission {
     private final DropReporter drops;
     private final ActiveTracer tracing;
     private final PublishFeatures features;
+    private final PublishFeatures.Capacity capacity;
     private volatile DueMessageAuthorizer dueMessages = (clientId, subject, message) -> true;
     private volatile @Nullable MessageValidator validator;
 
@@ -62,6 +63,7 @@ public final class Admission {
             ActiveTracer tracing,
             PublishFeatures features) {
         this.features = features;
+        this.capacity = features.capacity();
         this.tenants = tenants;
         this.state = state;
         this.limits = limits;
@@ -121,12 +123,12 @@ public final class Admission {
         if (source == MessageSource.REST && publication.packetId == 0 && publication.isAccepted()) {
             features.receipts().deduplicate(publication);
         }
-        features.capacity().attach(publication);
+        capacity.attach(publication);
         return publication;
     }
 
     void rejectedByQueue(Publication publication) {
-        features.capacity().rejectedByQueue(publication);
+        capacity.rejectedByQueue(publication);
     }
 
     /** Returns the limit for the dead letter of an invalid message, which is 0 while the disk is full. */
@@ -184,7 +186,7 @@ public final class Admission {
         }
         tenants.admitDeferred(publication, nowMillis);
         if (only == null && !message.isExpired(nowMillis)) {
-            features.capacity().attach(publication);
+            capacity.attach(publication);
         }
         return publication;
     }
@@ -231,7 +233,7 @@ public final class Admission {
             @Nullable DeduplicationId origin) {
         Publication publication = admit(create(source, owner, capExpiry(message), publisher, token, origin));
         if (owner.isRejectable()) { // nobody could retry a will or an event
-            features.capacity().attach(publication);
+            capacity.attach(publication);
         }
         return publication;
     }

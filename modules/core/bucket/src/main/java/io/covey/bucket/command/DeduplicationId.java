@@ -2,6 +2,7 @@ package io.covey.bucket.command;
 
 import io.covey.bucket.numbering.Derivation;
 import io.covey.bucket.numbering.Issuer;
+import io.covey.bucket.numbering.MessageFingerprint;
 import io.covey.bucket.numbering.TimeScale;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;

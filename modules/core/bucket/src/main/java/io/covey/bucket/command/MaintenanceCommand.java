@@ -4,6 +4,7 @@ import io.covey.bucket.chunk.QueuePart;
 import io.covey.bucket.chunk.SpilledEntry;
 import io.covey.bucket.model.DelayedKey;
 import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.numbering.MessageFingerprint;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;

@@ -1,11 +1,11 @@
 package io.covey.bucket.query;
 
 import io.covey.bucket.command.MaintenanceCommand;
-import io.covey.bucket.command.MessageFingerprint;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.event.DeliveryOutcome;
+import io.covey.bucket.numbering.MessageFingerprint;
 import io.covey.bucket.queue.Backlog;
 import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.queue.QueuedMessage;

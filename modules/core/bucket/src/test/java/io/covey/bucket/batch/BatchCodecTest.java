@@ -25,6 +25,7 @@ import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.RankedQuery;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
+import io.covey.bucket.command.SpaceCommand;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.BucketVersion;
 import io.covey.bucket.model.DelayedKey;
@@ -40,6 +41,7 @@ import io.covey.bucket.tenant.DeferralPath;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Message;
+import io.covey.protocol.QoS;
 import io.covey.routing.RoutePage;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.ShardRoute;
@@ -152,7 +154,13 @@ class BatchCodecTest {
             command = i % 7 == 0 ? random.shared(i) : command;
             command = i % 23 == 0 ? random.maintenance() : command;
             command = i % 31 == 0 ? random.prepare() : command;
+            command = i == 301 ? new SpaceCommand.MeasureReceivers("a", QoS.AT_LEAST_ONCE, "c0") : command;
+            command = i == 302 ? new SpaceCommand.MeasureGroup("$share/g/a") : command;
             // last, because they raise the format
+            command = i == BATCHES - 20
+                    ? new SpaceCommand.EvictQueues(
+                            List.of(new SpaceCommand.EvictQueues.Victim(new QueueName("c0", false), 500)), 0)
+                    : command;
             command = i == BATCHES - 1 ? new Command.BindSession("c0", "ann") : command;
             command = i == BATCHES - 2 ? new MaintenanceCommand.PurgeOldest("c0", 2, i) : command;
             command = i == BATCHES - 7 ? new MaintenanceCommand.DeleteUnchanged("c0", 0, 2, i) : command;
@@ -186,6 +194,7 @@ class BatchCodecTest {
                     && !(command instanceof Command.FinishRetained)
                     && !(command instanceof Command.Reconcile)
                     && !(command instanceof SharedCommand)
+                    && !(command instanceof SpaceCommand)
                     && !(command instanceof MaintenanceCommand)) {
                 model.apply(command);
             }
@@ -213,6 +222,8 @@ class BatchCodecTest {
         all.remove(Command.EventBase.class); // EventLogTest sends these through the codec
         all.remove(Command.DelayedBase.class); // DelayedStoreTest does
 
+        all.remove(Command.SpaceBase.class);
+        all.addAll(List.of(SpaceCommand.class.getPermittedSubclasses()));
         all.remove(Command.MaintenanceBase.class);
         all.addAll(List.of(MaintenanceCommand.class.getPermittedSubclasses()));
         assertThat(commands).isEqualTo(all);

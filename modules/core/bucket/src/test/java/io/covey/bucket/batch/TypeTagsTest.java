@@ -13,6 +13,7 @@ import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.ResultType;
 import io.covey.bucket.command.SharedCommand;
+import io.covey.bucket.command.SpaceCommand;
 import io.covey.bucket.model.UnknownFormatException;
 import java.util.Arrays;
 import java.util.stream.Stream;
@@ -48,6 +49,9 @@ class TypeTagsTest {
         }
         if (type == Command.EventBase.class) {
             return records(EventCommand.class);
+        }
+        if (type == Command.SpaceBase.class) {
+            return records(SpaceCommand.class);
         }
         if (type == Command.MaintenanceBase.class) {
             return records(MaintenanceCommand.class);

@@ -14,6 +14,7 @@ import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
+import io.covey.bucket.command.SpaceCommand;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
@@ -114,7 +115,11 @@ class SpillModelTest {
             case 0, 1 -> new MaintenanceCommand.ReadQueue(clientId, random.nextBoolean(), 5);
             case 2 -> new MaintenanceCommand.PinQueue(clientId);
             case 3 -> new MaintenanceCommand.PurgeQueue(clientId, random.nextBoolean() ? List.of() : List.of(1L));
-            case 4 -> new MaintenanceCommand.EvictMessages(500);
+            case 4 ->
+                random.nextBoolean()
+                        ? new MaintenanceCommand.EvictMessages(500)
+                        : new SpaceCommand.EvictQueues(
+                                List.of(new SpaceCommand.EvictQueues.Victim(new QueueName(clientId, false), 500)), 0);
             default -> new MaintenanceCommand.EnforceLimits(TestBucket.NEVER_EXPIRES);
         };
     }

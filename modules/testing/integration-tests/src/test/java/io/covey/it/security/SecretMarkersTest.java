@@ -32,6 +32,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs a node with a marker in every setting that can hold a secret, and with targets that fail and quote them. */
 @Timeout(240)
 @BesideOthers
+@Tag("integrations")
 @NullMarked
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SecretMarkersTest {

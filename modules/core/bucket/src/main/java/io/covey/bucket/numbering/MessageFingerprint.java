@@ -1,4 +1,4 @@
-package io.covey.bucket.command;
+package io.covey.bucket.numbering;
 
 import io.covey.protocol.Message;
 
