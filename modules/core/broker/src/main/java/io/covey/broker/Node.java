@@ -380,7 +380,8 @@ public final class Node {
         shard.loop.wakeUp();
     }
 
-    /** * Sets the test that recognizes messages that have left the cluster through a bridge. If one returns, it is
+    /**
+     * Sets the test that recognizes messages that have left the cluster through a bridge. If one returns, it is
      * acknowledged and dropped, since a ring of bridges would forward it forever. Thread-safe.
      */
     public void dropBridgeLoops(Predicate<Message> returned) {

@@ -253,7 +253,7 @@ final class Shard implements ShardLifecycle {
         PublishPath path = new PublishPath(clock, routes, retainedWrites, broadcasts, throttle, fanOut);
         this.publishing = new InternalPublisher.Context(loop, status, tracing, drops, path);
         this.shortages = new Shortages(loop, status, state, link);
-        this.queueGuard = new QueueGuard(loop, status, lanes, routes, shortages);
+        this.queueGuard = new QueueGuard(loop, status, lanes, routes, shortages, drops);
         PublishFeatures features = new PublishFeatures(
                 tracked,
                 new SparkplugPublishes(publishing, clock, memory, retained(), sinkAppends::selects),

@@ -485,7 +485,8 @@ public final class BucketState {
         }
     }
 
-    /** * Returns the time at which the next Tick has work. A Tick is always due while there are outbox entries to list, or
+    /**
+     * Returns the time at which the next Tick has work. A Tick is always due while there are outbox entries to list, or
      * Shared Subscription groups, which repeat lost notifications.
      *
      * @param quiet whether the bucket has had no work for long, so that empty groups have nothing left to repeat

@@ -32,7 +32,8 @@ final class EvictionOrder {
     private final long bytesMax;
     private final long targetBytes;
 
-    /** * A queue with messages on this node's disk, or in its memory if it cannot spill.
+    /**
+     * A queue with messages on this node's disk, or in its memory if it cannot spill.
      *
      * @param omittedBytes the size of other queues of its tenant and partition, which {@link #shortlist} has left out
      */

@@ -2,7 +2,6 @@ package io.covey.local;
 
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.QueueName;
-import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.share.BlockForecast;
 import io.covey.bucket.share.QueueSize;
 import io.covey.bucket.share.Shortage;
@@ -11,6 +10,7 @@ import io.covey.bucket.share.SpaceUse;
 import io.covey.bucket.spill.QueueInventory;
 import io.covey.protocol.pacing.LogThrottle;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,6 +56,7 @@ final class ShortageMonitor {
     private Map<Object, GrowthRate> spaceRates = Map.of();
     private Map<Object, GrowthRate> queueRates = Map.of();
     private List<BlockForecast> atOwnLimits = List.of();
+    private BitSet withFullQueues = new BitSet();
     private long nextOwnLimitsNanos = System.nanoTime();
     private boolean loggedBlock;
     private volatile List<BlockForecast> forecasts = List.of();
@@ -105,11 +107,17 @@ final class ShortageMonitor {
                         || (used >= limit / WATCHED_DIVISOR && seconds >= 0 && seconds <= HORIZON_SECONDS));
     }
 
-    /** Returns the fair shares of the limits that are nearly full, from the scanner's last census. */
+    /**
+     * Returns the fair shares of the limits that are nearly full, from the scanner's last census. It also has all shards
+     * measure the partitions with a nearly full queue, so that the first rejection duplicates nothing either.
+     */
     List<Shortage> divide(List<SpaceUse> atRisk) {
-        return atRisk.stream()
-                .filter(SpaceUse::isShort)
-                .map(space -> scanner.censusOf(space.partitions()).divide(space))
+        return Stream.concat(
+                        atRisk.stream().filter(SpaceUse::isShort).map(space -> scanner.censusOf(space.partitions())
+                                .divide(space)),
+                        Stream.of(withFullQueues)
+                                .filter(full -> !full.isEmpty())
+                                .map(Shortage::ofFullQueues))
                 .toList();
     }
 
@@ -136,10 +144,7 @@ final class ShortageMonitor {
     /** Returns the queues that are above their share, or else those that would be first. */
     private List<BlockForecast> largestOf(SpaceUse space) {
         SizeCensus census = scanner.censusOf(space.partitions());
-        List<QueueSize> largest = census.largest().stream()
-                .filter(size -> size.isDistributed()
-                        || SessionKind.of(size.queue().name()).isEvictable())
-                .toList();
+        List<QueueSize> largest = census.largest();
         Shortage shortage = space.isShort() ? census.divide(space) : null;
         List<BlockForecast> found = new ArrayList<>();
         for (QueueSize size : largest) {
@@ -155,6 +160,7 @@ final class ShortageMonitor {
     /** Returns the fullest queue of each bucket, if it is about to reach a limit of its own. */
     private List<BlockForecast> findFullQueues() throws InterruptedException {
         BucketLimits limits = load.limits();
+        BitSet full = new BitSet();
         Map<Object, GrowthRate> rates = new HashMap<>();
         List<BlockForecast> found = new ArrayList<>();
         for (int partition = 0; limits != null && partition < partitions; partition++) {
@@ -171,12 +177,14 @@ final class ShortageMonitor {
             Object key = Map.entry(limit, fill.queue());
             GrowthRate rate = sampled(queueRates, key, fill.used());
             rates.put(key, rate);
+            full.set(partition, fill.ratio() * 100 >= NEAR_PERCENT);
             long seconds = fill.ratio() >= FULL_RATIO ? 0 : secondsUntil(rate, fill.limit());
             if (isAtRisk(fill.used(), fill.limit(), seconds)) {
                 found.add(new BlockForecast(fill.queue(), fill.bytes(), List.of(), limit, seconds));
             }
         }
         queueRates = rates;
+        withFullQueues = full;
         return found;
     }
 

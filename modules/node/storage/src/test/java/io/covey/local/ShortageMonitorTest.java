@@ -115,5 +115,7 @@ class ShortageMonitorTest {
         node.await(() -> !forecasts(node).isEmpty());
         assertThat(forecasts(node).get(0).limit()).isEqualTo("its own limit of 50 messages");
         assertThat(forecasts(node).get(0).blocks()).isTrue();
+        node.await(() -> node.shortages.stream()
+                .anyMatch(shortage -> shortage.partitions().get(1)));
     }
 }

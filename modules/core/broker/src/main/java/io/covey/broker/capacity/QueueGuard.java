@@ -5,12 +5,14 @@ import io.covey.broker.publish.Publication;
 import io.covey.broker.publish.PublishFeatures;
 import io.covey.broker.publish.RouteCache;
 import io.covey.broker.publish.StageHook;
+import io.covey.broker.runtime.DropReporter;
 import io.covey.broker.runtime.RepeatingTimer;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.MessageSource;
 import io.covey.broker.waiting.PublishWait;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SpaceCommand;
+import io.covey.bucket.model.DropReport.Cause;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueName;
@@ -23,10 +25,12 @@ import io.covey.protocol.QoS;
 import io.covey.protocol.topic.Namespace;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +42,9 @@ public final class QueueGuard implements PublishFeatures.Capacity {
     /** How long after a rejection by a full queue all publishes are measured. It outlasts a publisher's backoff. */
     private static final int WATCH_MILLIS = 60_000;
 
+    /** A publish that needs more queries than this is a broadcast. */
+    private static final int REMEASURED_MAX = 4;
+
     private static final int EXPLAINED_CLIENTS_MAX = 256;
     private static final int EXPLAINED_MILLIS = 300_000;
 
@@ -46,6 +53,7 @@ public final class QueueGuard implements PublishFeatures.Capacity {
     private final Lanes lanes;
     private final RouteCache routes;
     private final Shortages shortages;
+    private final DropReporter drops;
     private final RepeatingTimer timer;
 
     /** The publishes for a busy topic or group share one query until the timer runs. */
@@ -57,8 +65,7 @@ public final class QueueGuard implements PublishFeatures.Capacity {
     private boolean watching;
     private long watchedUntilMillis;
 
-    /** @param spread whether the result is that of a group whose messages are in many partitions */
-    private record Query(int partition, SpaceCommand command, boolean spread) {}
+    private record Query(int partition, SpaceCommand command) {}
 
     private record Rejection(String topic, Blocker blocker, long atMillis) {}
 
@@ -69,7 +76,14 @@ public final class QueueGuard implements PublishFeatures.Capacity {
         List<QueueSize> sizes;
     }
 
-    public QueueGuard(EventLoop loop, ShardStatus status, Lanes lanes, RouteCache routes, Shortages shortages) {
+    public QueueGuard(
+            EventLoop loop,
+            ShardStatus status,
+            Lanes lanes,
+            RouteCache routes,
+            Shortages shortages,
+            DropReporter drops) {
+        this.drops = drops;
         this.loop = loop;
         this.status = status;
         this.lanes = lanes;
@@ -88,8 +102,9 @@ public final class QueueGuard implements PublishFeatures.Capacity {
     private void guard(Publication publication) {
         watching = watching && loop.monotonicMillis() < watchedUntilMillis;
         Message message = publication.message;
-        if (!publication.isAccepted() || (message.retain() && message.payload().length == 0)) {
-            return; // deleting a retained message always works
+        boolean deletes = message.retain() && message.payload().length == 0;
+        if (!publication.isAccepted() || (deletes && publication.source.isApi())) {
+            return; // the operator can always delete a retained message
         }
         if (shortages.isEvicting() && message.qos() != QoS.AT_MOST_ONCE) {
             publication.attach(new EvictionWait(publication));
@@ -138,16 +153,12 @@ public final class QueueGuard implements PublishFeatures.Capacity {
                             .anyMatch(each -> each.partitions().get(partition))) {
                 queries.add(new Query(
                         partition,
-                        new SpaceCommand.MeasureReceivers(message.topic(), message.qos(), publication.publisher),
-                        false));
+                        new SpaceCommand.MeasureReceivers(message.topic(), message.qos(), publication.publisher)));
             }
         }
         for (int i = 0; above0 && i < to.shared().size(); i++) {
             String filter = to.shared().get(i).filter();
-            queries.add(new Query(
-                    lanes.partitionOfShared(filter),
-                    new SpaceCommand.MeasureGroup(filter),
-                    to.appends().isSpread(i)));
+            queries.add(new Query(lanes.partitionOfShared(filter), new SpaceCommand.MeasureGroup(filter)));
         }
         return queries;
     }
@@ -189,6 +200,7 @@ public final class QueueGuard implements PublishFeatures.Capacity {
         private int pending;
         private @Nullable Blocker blocker;
         private boolean applied;
+        private Set<Integer> skipped = Set.of();
 
         Check(Publication publication) {
             this.publication = publication;
@@ -219,8 +231,12 @@ public final class QueueGuard implements PublishFeatures.Capacity {
 
         private void decide() {
             blocker = findBlocker();
-            if (blocker != null) {
-                measurements.forEach(recent::remove); // the retry must see a queue that has drained since
+            // A retry must see a queue that has drained since, unless measuring it again would scan a fleet.
+            if (blocker != null && measurements.size() <= REMEASURED_MAX) {
+                measurements.forEach(recent::remove);
+            }
+            if (blocker != null && publication.message.qos() == QoS.AT_MOST_ONCE) {
+                skipped = blockedPartitions();
             }
             measurements.clear();
         }
@@ -240,8 +256,30 @@ public final class QueueGuard implements PublishFeatures.Capacity {
                     .flatMap(measurement -> Objects.requireNonNull(measurement.sizes).stream())
                     .filter(size -> size.freeBytes() < entryBytes)
                     .findFirst()
-                    .map(size -> new Blocker(size.queue(), ""))
+                    .map(size -> new Blocker(size.ofWhole().queue(), ""))
                     .orElse(null);
+        }
+
+        private Set<Integer> blockedPartitions() {
+            Set<QueueName> blocked = new HashSet<>();
+            for (Shortage shortage : shortages.all()) {
+                sizesUnder(shortage).stream()
+                        .filter(size -> shortage.blocks(size, entryBytes))
+                        .forEach(size -> blocked.add(size.queue()));
+            }
+            Set<Integer> partitions = new HashSet<>();
+            measurements.forEach((query, measurement) -> {
+                if (Objects.requireNonNull(measurement.sizes).stream()
+                        .anyMatch(size -> blocked.contains(size.queue()))) {
+                    partitions.add(query.partition);
+                }
+            });
+            return partitions;
+        }
+
+        @Override
+        public boolean appendsTo(int partition) {
+            return !skipped.contains(partition);
         }
 
         /** A full queue may reject other publishes by itself: it drops QoS 0, and the retries of the rest have ids. */
@@ -261,11 +299,10 @@ public final class QueueGuard implements PublishFeatures.Capacity {
             Map<QueueName, QueueSize> sums = new LinkedHashMap<>();
             measurements.forEach((query, measurement) -> {
                 for (QueueSize size : Objects.requireNonNull(measurement.sizes)) {
-                    if (query.spread) {
-                        long bytes = size.bytes() * shortage.partitions().cardinality() / lanes.count();
-                        sums.put(size.queue(), size.withBytes(bytes));
-                    } else if (shortage.partitions().get(query.partition)) {
-                        sums.merge(size.queue(), size, QueueSize::plus);
+                    int partition = size.queue().group() ? size.queue().partition(lanes.count()) : query.partition;
+                    if (shortage.partitions().get(partition)) {
+                        QueueSize whole = size.ofWhole();
+                        sums.merge(whole.queue(), whole, QueueSize::plus);
                     }
                 }
             });
@@ -293,7 +330,10 @@ public final class QueueGuard implements PublishFeatures.Capacity {
             if (cause == null) {
                 return;
             }
-            if (publication.isDeferrable()) {
+            if (!skipped.isEmpty() && !publication.isDelayed()) { // nobody retries QoS 0, so the other receivers get it
+                drops.report(Cause.REJECTED_BY_QUEUE, publication.source, publication.publisher, publication.message);
+                blocker = null;
+            } else if (publication.isDeferrable()) {
                 publication.defer();
                 blocker = null;
             } else if (isInternal() && Namespace.isScoped(publication.message.topic())) {

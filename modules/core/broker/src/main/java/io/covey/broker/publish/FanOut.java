@@ -119,6 +119,8 @@ public final class FanOut {
             Command.Append command = appends.withShared(append, i);
             if (publication.hooks.length == 0 && command.shared().isEmpty()) {
                 lane.submit(command, true, publication);
+            } else if (!publication.appendsTo(partition)) {
+                publication.outstanding--;
             } else {
                 lane.submit(
                         command,

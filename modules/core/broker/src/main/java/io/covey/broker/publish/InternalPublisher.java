@@ -62,6 +62,9 @@ public abstract class InternalPublisher implements PublicationOwner {
     /** The quota for which the retry timer was last started. */
     private @Nullable QuotaReason retriedFor;
 
+    /** Whether a queued message could not be retained on arrival, so that later ones must not be either. */
+    private boolean retainsInTurn;
+
     private int inFlight;
     private boolean running;
     private boolean awaitsRetry;
@@ -105,7 +108,8 @@ public abstract class InternalPublisher implements PublicationOwner {
 
     /** Queues an admitted message. Call {@link #resume} afterwards. */
     protected final void add(Publication publication) {
-        if (policy == RejectionPolicy.STOP && publication.mayRetain()) {
+        retainsInTurn = (retainsInTurn && hasQueued()) || !publication.mayRetain();
+        if (policy == RejectionPolicy.STOP && !retainsInTurn) {
             // The updates of one topic need not wait for each other, because the bucket rejects a batch in order.
             context.path.retain(publication);
         }

@@ -350,6 +350,15 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
         }
     }
 
+    boolean appendsTo(int partition) {
+        for (StageHook hook : hooks) {
+            if (!hook.appendsTo(partition)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Passes a bucket's response through the {@link StageHook}s, and returns the one that counts. */
     Result fromBucket(int partition, List<String> groups, Result result) {
         Result seen = result;

@@ -46,6 +46,11 @@ public interface StageHook {
     /** Runs in the stage dispatch, after the sinks and before the subscribers. */
     default void afterSinks() {}
 
+    /** Returns false to leave a partition out in the stage dispatch. */
+    default boolean appendsTo(int partition) {
+        return true;
+    }
+
     /** Receives a bucket's response in the stage confirm, and returns the one that counts. */
     default Result fromBucket(int partition, List<String> groups, Result result) {
         return result;

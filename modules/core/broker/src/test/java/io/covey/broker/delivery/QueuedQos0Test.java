@@ -7,13 +7,17 @@ import io.covey.broker.TestCluster;
 import io.covey.broker.spi.NodeSettings;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.QueueOverflow;
+import io.covey.bucket.share.Shortage;
 import io.covey.connection.settings.DelayedSettings;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -126,5 +130,32 @@ class QueuedQos0Test {
                 .isSorted()
                 .doesNotHaveDuplicates()
                 .hasSizeGreaterThan(400);
+    }
+
+    @Test
+    void aMessageSkipsOnlyTheQueueAboveItsFairShare() {
+        TestCluster.TestNode node = cluster.start(1, 1);
+        TestClient abandoned = node.client().connect("abandoned", true, 3_600);
+        abandoned.subscribe("large", QoS.AT_LEAST_ONCE);
+        TestClient live = node.client().connect("live", true, 0);
+        live.subscribe("large", QoS.AT_MOST_ONCE);
+        cluster.time.pass(50);
+        abandoned.disconnect();
+        BitSet all = new BitSet();
+        all.set(0, TestCluster.PARTITIONS);
+        node.node.shortages(
+                List.of(new Shortage("limit", all, Collections.nCopies(3, new Shortage.Share(0, Map.of())))));
+        cluster.time.pass(50);
+
+        node.client().connect("sensor", true, 0).publish("large", "value", QoS.AT_MOST_ONCE, true);
+        cluster.time.pass(50);
+        TestClient resumed = node.client().connect("abandoned", false, 3_600);
+        TestClient late = node.client().connect("late", true, 0);
+        late.subscribe("large", QoS.AT_MOST_ONCE);
+        cluster.time.pass(50);
+
+        assertThat(live.payloads()).containsExactly("value");
+        assertThat(late.payloads()).containsExactly("value");
+        assertThat(resumed.payloads()).isEmpty();
     }
 }

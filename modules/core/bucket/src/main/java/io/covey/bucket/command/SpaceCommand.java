@@ -32,7 +32,7 @@ public sealed interface SpaceCommand extends Command.SpaceBase {
         }
     }
 
-    /** Measures all queues of a group together, at its home. Returns {@link Result.QueueSizes}. */
+    /** Measures the queues of a group, as its home knows them. Returns {@link Result.QueueSizes}. */
     record MeasureGroup(String filter) implements SpaceCommand {
         @Override
         public CommandType type() {

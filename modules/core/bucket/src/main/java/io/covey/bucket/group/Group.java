@@ -77,6 +77,11 @@ final class Group implements GroupHome {
     }
 
     @Override
+    public List<GroupSize> queueSizes() {
+        return spread == null ? List.of(queue.size()) : spread.sizes();
+    }
+
+    @Override
     public boolean rejects(Message message, long nowMillis) {
         return queue.rejects(message, nowMillis);
     }

@@ -20,4 +20,9 @@ public interface GroupHome {
 
     /** Returns the contents of all queues. Those in other buckets count as of their last Tick. */
     GroupSize size();
+
+    /** Returns the contents of the home queue, followed by those of the parts, like {@link #size}. */
+    default List<GroupSize> queueSizes() {
+        return List.of(size());
+    }
 }

@@ -186,6 +186,12 @@ final class GroupSpread {
         return parts.stream().map(part -> part.size).reduce(home.size(), GroupSize::plus);
     }
 
+    /** Returns the contents of the home queue, followed by those of each part. */
+    List<GroupSize> sizes() {
+        return Stream.concat(Stream.of(home.size()), parts.stream().map(part -> part.size))
+                .toList();
+    }
+
     /** Divides the group's limits among its queues. */
     void tick(long nowMillis) {
         if (!home.awaitsAccess()) {
@@ -193,10 +199,7 @@ final class GroupSpread {
         } else if (home.isSetAsideRejected()) { // otherwise, opening the parts would only reorder [MQTT-4.6.0-6]
             accessTicks = Math.min(accessTicksMax(), accessTicks + 1);
         }
-        List<GroupSize> sizes = Stream.concat(
-                        Stream.of(home.size()), parts.stream().map(part -> part.size))
-                .toList();
-        LimitShares shares = new LimitShares(sizes, home.limits(), nowMillis);
+        LimitShares shares = new LimitShares(sizes(), home.limits(), nowMillis);
         parts.forEach(part -> part.others = shares.othersOf(part.size));
         home.setOthers(shares.othersOf(home.size()));
         unlockEnded();

@@ -1,13 +1,13 @@
 package io.covey.bucket.publish;
 
 import io.covey.bucket.broadcast.Audience;
-import io.covey.bucket.broadcast.BroadcastLog;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SpaceCommand;
 import io.covey.bucket.group.GroupBacklog;
 import io.covey.bucket.group.GroupHome;
 import io.covey.bucket.group.GroupTable;
 import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.model.GroupSize;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.queue.Withholding;
@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Measures the queues that a publish would enter, so that its shard can reject it before the fan-out. */
@@ -62,7 +63,7 @@ public final class QueueProbe {
                         .filter(audience -> audience.key().subscriptions().stream()
                                 .anyMatch(subscription -> subscription.queues(query.qos())))
                         .sorted(Comparator.comparingLong(Audience::id))
-                        .map(QueueProbe::sizeOf)));
+                        .map(audience -> sizeOf(audience, nowMillis))));
         return new Result.QueueSizes(found);
     }
 
@@ -96,11 +97,12 @@ public final class QueueProbe {
                         withholding.denies(topic) ? store.freeBytes(memoryAccount.limits()) : QueueSize.NEVER_REJECTS));
     }
 
-    private static QueueSize sizeOf(Audience audience) {
-        return new QueueSize(
-                audience.name(),
-                Activity.IDLE,
-                audience.logs().stream().mapToLong(BroadcastLog::bytes).sum());
+    private static QueueSize sizeOf(Audience audience, long nowMillis) {
+        return audience.logs().stream()
+                .filter(log -> log.bytes() > 0)
+                .map(log -> new QueueSize(
+                        audience.name(), Activity.ofOffline(log.publishedAtMillis(0), nowMillis), log.bytes()))
+                .reduce(new QueueSize(audience.name(), Activity.RECENT, 0), QueueSize::plus);
     }
 
     public Result measure(SpaceCommand.MeasureGroup query) {
@@ -110,10 +112,16 @@ public final class QueueProbe {
         if (home == null || served.isEmpty()) {
             return new Result.QueueSizes(List.of());
         }
-        return new Result.QueueSizes(List.of(new QueueSize(
-                name,
-                home.owner().isOffline() ? Activity.RECENT : Activity.CONNECTED,
-                served.get(0).size().bytes(),
-                home.freeBytes(memoryAccount.limits()))));
+        Activity activity = home.owner().isOffline() ? Activity.RECENT : Activity.CONNECTED;
+        long freeBytes = home.freeBytes(memoryAccount.limits());
+        List<GroupSize> parts = served.get(0).queueSizes();
+        return new Result.QueueSizes(IntStream.range(0, parts.size())
+                .filter(part -> part == QueueName.HOME || parts.get(part).bytes() > 0)
+                .mapToObj(part -> new QueueSize(
+                        QueueName.ofGroup(query.filter(), part),
+                        activity,
+                        parts.get(part).bytes(),
+                        freeBytes))
+                .toList());
     }
 }

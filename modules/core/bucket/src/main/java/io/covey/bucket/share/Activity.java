@@ -6,9 +6,9 @@ package io.covey.bucket.share;
  */
 public enum Activity {
     CONNECTED,
-    /** A group without a connected member, or a session that has been offline for a few minutes. */
+    /** A group without a connected member, or a session or broadcast log whose messages have waited for a few minutes. */
     RECENT,
-    /** Any other session, or a broadcast log. */
+    /** Any other session or broadcast log. */
     IDLE;
 
     private static final long RECENT_MILLIS = 600_000;

@@ -28,14 +28,19 @@ public record QueueSize(QueueName queue, Activity activity, long bytes, long fre
         return queue.group() || queue.isBroadcastLog();
     }
 
-    /** Returns the sum of two queues of the same name. */
+    /** Returns the sum of two parts of a queue. A broadcast is as idle as its oldest part. */
     public QueueSize plus(QueueSize other) {
-        Activity higher = activity.compareTo(other.activity) <= 0 ? activity : other.activity;
-        return new QueueSize(queue, higher, bytes + other.bytes, Math.min(freeBytes, other.freeBytes));
+        boolean isMoreActive = activity.compareTo(other.activity) <= 0;
+        return new QueueSize(
+                queue,
+                isMoreActive != queue.isBroadcastLog() ? activity : other.activity,
+                bytes + other.bytes,
+                Math.min(freeBytes, other.freeBytes));
     }
 
-    public QueueSize withBytes(long changed) {
-        return new QueueSize(queue, activity, changed, freeBytes);
+    /** Returns this size under the name that all parts of its queue have. */
+    public QueueSize ofWhole() {
+        return queue.group() ? new QueueSize(new QueueName(queue.name(), true), activity, bytes, freeBytes) : this;
     }
 
     public static void write(ByteWriter out, QueueSize size) {

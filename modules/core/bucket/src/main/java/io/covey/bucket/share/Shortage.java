@@ -4,6 +4,7 @@ import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -20,7 +21,8 @@ public record Shortage(String limit, BitSet partitions, List<Share> shares) {
     /** Asks the publishers to wait, because a node evicts from its memory more slowly than they fill it. */
     public static final Shortage EVICTING = new Shortage("", new BitSet(), List.of());
 
-    /** * The fair share of the queues of one {@link Activity}.
+    /**
+     * The fair share of the queues of one {@link Activity}.
      *
      * @param ofLargeTenants the smaller shares within the tenants that are above their own fair share
      */
@@ -39,6 +41,12 @@ public record Shortage(String limit, BitSet partitions, List<Share> shares) {
                     .forEach(tenant -> tenants.put(tenant.getKey(), tenant.getValue()));
             return new Share(bytes, tenants);
         }
+    }
+
+    /** Returns a shortage without shares, under which only the queues that have reached their own limits block. */
+    public static Shortage ofFullQueues(BitSet partitions) {
+        return new Shortage(
+                "", partitions, Collections.nCopies(Activity.values().length, new Share(Long.MAX_VALUE, Map.of())));
     }
 
     /**

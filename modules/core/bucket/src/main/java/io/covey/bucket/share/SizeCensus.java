@@ -1,10 +1,11 @@
 package io.covey.bucket.share;
 
 import io.covey.bucket.model.QueueName;
+import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.tenant.FairShare;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,7 @@ public final class SizeCensus {
     /** Sizes are rounded down to this many bits, which is at most 6 % less. */
     private static final int SIGNIFICANT_BITS = 5;
 
-    /** Connected consumers may together lag by this fraction of a limit, however full it is. */
+    /** Small queues may together take this fraction of a limit, however full it is. */
     private static final int WORKING_DIVISOR = 32;
 
     private static final Comparator<QueueSize> LARGEST_FIRST = Comparator.comparingLong(QueueSize::bytes)
@@ -28,7 +29,7 @@ public final class SizeCensus {
 
     private final Map<Bin, Long> sessions = new HashMap<>();
     private final Map<QueueName, QueueSize> distributed = new HashMap<>();
-    private List<QueueSize> largestSessions = List.of();
+    private final Map<Activity, List<QueueSize>> largestSessions = new EnumMap<>(Activity.class);
 
     private record Bin(String tenant, Activity activity, long bytes) {
         static Bin of(QueueSize size) {
@@ -44,9 +45,19 @@ public final class SizeCensus {
             return;
         }
         sessions.merge(Bin.of(size), 1L, Long::sum);
-        if (largestSessions.size() < LARGEST_MAX
-                || size.bytes() > largestSessions.get(LARGEST_MAX - 1).bytes()) {
-            largestSessions = largestWith(List.of(size));
+        if (SessionKind.of(size.queue().name()).isEvictable()) { // sinks and dead letters have limits of their own
+            rank(size);
+        }
+    }
+
+    private void rank(QueueSize session) {
+        List<QueueSize> largest = largestSessions.getOrDefault(session.activity(), List.of());
+        if (largest.size() < LARGEST_MAX
+                || session.bytes() > largest.get(LARGEST_MAX - 1).bytes()) {
+            largestSessions.put(
+                    session.activity(),
+                    largestOf(Stream.concat(largest.stream(), Stream.of(session)))
+                            .toList());
         }
     }
 
@@ -54,19 +65,20 @@ public final class SizeCensus {
     public void addAll(SizeCensus other) {
         other.sessions.forEach((bin, count) -> sessions.merge(bin, count, Long::sum));
         other.distributed.values().forEach(this::add);
-        largestSessions = largestWith(other.largestSessions);
+        other.largestSessions.values().forEach(largest -> largest.forEach(this::rank));
     }
 
-    private List<QueueSize> largestWith(Collection<QueueSize> others) {
-        return Stream.concat(largestSessions.stream(), others.stream())
-                .sorted(LARGEST_FIRST)
-                .limit(LARGEST_MAX)
-                .toList();
+    private static Stream<QueueSize> largestOf(Stream<QueueSize> sizes) {
+        return sizes.sorted(LARGEST_FIRST).limit(LARGEST_MAX);
     }
 
-    /** Returns a few of the largest queues, in descending order. */
+    /** Returns a few of the largest queues of each {@link Activity}, in descending order. */
     public List<QueueSize> largest() {
-        return largestWith(distributed.values());
+        return Stream.concat(
+                        largestSessions.values().stream().flatMap(List::stream),
+                        largestOf(distributed.values().stream()))
+                .sorted(LARGEST_FIRST)
+                .toList();
     }
 
     /** Divides a limit first among the tenants, and then among the queues of each. Those without a tenant count as one. */
@@ -83,8 +95,7 @@ public final class SizeCensus {
                 space.limit(),
                 space.partitions(),
                 Arrays.stream(Activity.values())
-                        .map(activity -> shareOf(bins, activity, (long)
-                                (scale * (activity == Activity.CONNECTED ? working : space.fairBytes()))))
+                        .map(activity -> shareOf(bins, activity, (long) (scale * working)))
                         .toList());
     }
 

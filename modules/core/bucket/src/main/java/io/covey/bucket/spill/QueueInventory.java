@@ -6,7 +6,6 @@ import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QueueOverflow;
-import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.queue.SpillableQueue;
 import io.covey.bucket.session.DormantIndex;
@@ -142,7 +141,7 @@ public final class QueueInventory {
         return Stream.concat(store.decoded(), dormant)
                 .filter(session -> isLimited(session, limits))
                 .map(session -> fill(
-                        new QueueName(SessionKind.receiverOf(session.clientId()), false),
+                        QueueName.attributed(session.clientId()),
                         Objects.requireNonNull(session.durable()).queue(),
                         limits));
     }

@@ -147,15 +147,10 @@ public final class SpillPlanner {
 
         /** Returns the size under the name of the session, the group or the filter, which all its parts have. */
         public QueueSize size(long nowMillis) {
-            if (queue.isBroadcastLog()) {
-                return new QueueSize(queue, Activity.IDLE, duplicate ? 0 : queueBytes);
-            }
-            return new QueueSize(
-                    new QueueName(queue.name(), queue.group()),
-                    offlineSinceMillis == CONNECTED
-                            ? Activity.CONNECTED
-                            : Activity.ofOffline(offlineSinceMillis, nowMillis),
-                    queueBytes);
+            Activity activity = offlineSinceMillis == CONNECTED
+                    ? Activity.CONNECTED
+                    : Activity.ofOffline(offlineSinceMillis, nowMillis);
+            return new QueueSize(queue, activity, duplicate ? 0 : queueBytes).ofWhole();
         }
     }
 

@@ -80,10 +80,12 @@ class SizeCensusTest {
     }
 
     @Test
-    void aboveTheLimitOnlyConsumersThatKeepUpGetMessages() {
-        add("abandoned", Activity.IDLE, LIMIT + 1);
+    void aboveTheLimitSmallQueuesStillGetMessages() {
+        QueueSize abandoned = add("abandoned", Activity.IDLE, LIMIT + 1);
 
-        assertThat(blocks(add("offline", Activity.RECENT, 0))).isTrue();
+        assertThat(blocks(abandoned)).isTrue();
+        assertThat(blocks(add("larger", Activity.RECENT, LIMIT / 20))).isTrue();
+        assertThat(blocks(add("offline", Activity.IDLE, 0))).isFalse();
         assertThat(blocks(add("keeps up", Activity.CONNECTED, 100 * MESSAGE_BYTES)))
                 .isFalse();
     }
@@ -119,7 +121,8 @@ class SizeCensusTest {
             while (used() <= LIMIT / 4 * 3 || !divide(used()).blocks(queues.get(first), step)) {
                 IntStream.range(first, queues.size())
                         .forEach(i -> queues.set(
-                                i, queues.get(i).withBytes(queues.get(i).bytes() + step)));
+                                i,
+                                queues.get(i).plus(new QueueSize(queues.get(i).queue(), activity, step))));
                 assertThat(used()).isLessThan(LIMIT / 100 * (flood == 0 ? 78 : 97));
             }
         }

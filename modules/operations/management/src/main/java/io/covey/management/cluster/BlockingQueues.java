@@ -43,9 +43,9 @@ final class BlockingQueues {
                     "covey sessions --offline 7d --delete --dry-run",
                     Namespace.containing(queue.name()).id("*"));
         }
+        String session = queue.sessionId(); // withheld messages are purged without their client's session
         return command(
-                SessionKind.of(queue.name()).belongsToBridge() ? "covey queue --purge" : "covey kick --delete",
-                queue.name());
+                SessionKind.of(session) == SessionKind.CLIENT ? "covey kick --delete" : "covey queue --purge", session);
     }
 
     /** Appends a name so that neither a POSIX shell nor the command interprets it. */
