@@ -223,36 +223,36 @@ public final class BucketMemoryTracker {
         return reserve;
     }
 
-    /** Returns the current memory pressure level for an owned bucket. */
-    public MemoryPressure pressure(int partition) {
-        return pressure(partition, bytes(), 0, 0);
+    /** Returns the current memory pressure level for the owned buckets. */
+    public MemoryPressure pressure() {
+        return pressure(bytes(), 0, 0);
     }
 
     /**
      * Returns the memory pressure level for applying this batch. Its large payloads must fit before they are stored,
      * and count once, so the result is the same for the first and the last partition that receives a message.
      */
-    public MemoryPressure pressure(int partition, Batch batch) {
-        return pressure(partition, batch, 0);
+    public MemoryPressure pressure(Batch batch) {
+        return pressure(batch, 0);
     }
 
     /** Returns whether the batch would fit without the messages that can spill, up to half of the reserve. */
-    boolean fitsAfterSpilling(int partition, Batch batch) {
+    boolean fitsAfterSpilling(Batch batch) {
         long freed = Math.min(sum(ReplicaUsage::spillableBytes), bytesMax / NodeAccount.RESERVE_DIVISOR / 2);
-        return pressure(partition, batch, freed) == MemoryPressure.ALL;
+        return pressure(batch, freed) == MemoryPressure.ALL;
     }
 
-    private MemoryPressure pressure(int partition, Batch batch, long freed) {
+    private MemoryPressure pressure(Batch batch, long freed) {
         List<byte[]> carried = batch.largePayloads();
         if (carried.isEmpty()) {
-            return pressure(partition, bytes(), 0, freed);
+            return pressure(bytes(), 0, freed);
         }
         List<byte[]> distinct = carried.stream().distinct().toList();
         long added = distinct.stream().mapToLong(HeapSize::of).sum();
-        return pressure(partition, bytes.get() + payloads.bytesExcept(distinct), added, freed);
+        return pressure(bytes.get() + payloads.bytesExcept(distinct), added, freed);
     }
 
-    private MemoryPressure pressure(int partition, long total, long added, long freed) {
+    private MemoryPressure pressure(long total, long added, long freed) {
         if (reserve.isExhausted(total)) {
             return MemoryPressure.NOTHING;
         }
@@ -331,8 +331,8 @@ public final class BucketMemoryTracker {
     }
 
     /** Returns whether queues may be read from disk. On a full node, they wait only for earlier messages to leave. */
-    boolean mayLoad(int partition) {
-        return pressure(partition) != MemoryPressure.NOTHING || !memory.isHeldByDeliveries();
+    boolean mayLoad() {
+        return pressure() != MemoryPressure.NOTHING || !memory.isHeldByDeliveries();
     }
 
     /** Includes the failover reserve, so that messages spill instead of filling it. */

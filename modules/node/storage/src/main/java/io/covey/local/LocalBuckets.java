@@ -314,7 +314,7 @@ public final class LocalBuckets implements AutoCloseable {
                 true,
                 node -> node == self,
                 clusterMillis.getAsLong(),
-                load.pressure(work.partition, work.batch),
+                load.pressure(work.batch),
                 load.observer(),
                 null,
                 load.limits(work.partition),

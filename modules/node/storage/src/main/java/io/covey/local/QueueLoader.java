@@ -62,7 +62,7 @@ final class QueueLoader {
             return;
         }
         Pending pending = planner.pendingLoads();
-        if (!planner.mayNeedReads() || !load.mayLoad(partition)) {
+        if (!planner.mayNeedReads() || !load.mayLoad()) {
             throttle.release(partition, 0, pending);
         } else if (throttle.tryAcquire(partition, pending)) {
             List<QueueRead> reads = planner.plan(policy.budget(partition));

@@ -184,21 +184,21 @@ public final class QueueSpill implements AutoCloseable {
      * for memory instead: only batches carry spills, and it would block its lane.
      */
     public ApplyContext withSpill(ApplyContext context, int partition, Bucket bucket, Batch batch) {
-        if (writesThrough(partition, batch, context.pressure())) {
+        if (writesThrough(batch, context.pressure())) {
             return context.with(SpillPolicy.EVERYTHING, MemoryPressure.ALL);
         }
         Spill spill = decide(partition, bucket);
         return spill == null ? context : context.with(spill);
     }
 
-    private boolean writesThrough(int partition, Batch batch, MemoryPressure pressure) {
+    private boolean writesThrough(Batch batch, MemoryPressure pressure) {
         return pressure != MemoryPressure.ALL
                 && ReplicaShare.hasPublish(batch)
                 && isActive()
                 && store.state() == ChunkStore.State.READY
                 && !store.isFailing()
                 && !store.isCongested(WRITE_THROUGH_TOLERANCE)
-                && load.fitsAfterSpilling(partition, batch);
+                && load.fitsAfterSpilling(batch);
     }
 
     private @Nullable Spill decide(int partition, Bucket bucket) {

@@ -107,7 +107,7 @@ class BroadcastBurstTest {
             node.load.replicated(0, bucket); // like a backup, whose owner sees no reason to spill
             return true;
         });
-        assertThat(node.load.pressure(1)).isEqualTo(MemoryPressure.SESSIONS);
+        assertThat(node.load.pressure()).isEqualTo(MemoryPressure.SESSIONS);
 
         node.publish(1, "all", 0, 1_000);
 

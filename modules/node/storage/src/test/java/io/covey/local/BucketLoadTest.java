@@ -67,25 +67,25 @@ class BucketLoadTest {
     void roomEndsForMessagesFirstAndThenForSessions() {
         BucketMemoryTracker load = new BucketMemoryTracker(3, 40_000, (reason, count) -> {}); // without eviction
         queueOf("c");
-        assertThat(load.pressure(0)).isEqualTo(MemoryPressure.ALL);
+        assertThat(load.pressure()).isEqualTo(MemoryPressure.ALL);
         run(new Command.Append(message(15_000), "p", null));
 
         load.applied(0, bucket);
-        assertThat(load.pressure(0)).isEqualTo(MemoryPressure.ALL);
+        assertThat(load.pressure()).isEqualTo(MemoryPressure.ALL);
         load.replicated(1, bucket);
         load.replicated(1, bucket);
         assertThat(load.bytes()).isEqualTo(2 * bucket.statistics().bytes());
-        assertThat(load.pressure(0)).isEqualTo(MemoryPressure.ALL);
+        assertThat(load.pressure()).isEqualTo(MemoryPressure.ALL);
         run(new Command.Append(message(10_000), "p", null));
         load.applied(0, bucket);
-        assertThat(load.pressure(0)).isEqualTo(MemoryPressure.SESSIONS);
+        assertThat(load.pressure()).isEqualTo(MemoryPressure.SESSIONS);
         load.applied(2, bucket);
-        assertThat(load.pressure(0)).isEqualTo(MemoryPressure.NOTHING);
+        assertThat(load.pressure()).isEqualTo(MemoryPressure.NOTHING);
 
         load.removed(2);
         load.removed(2);
         load.removed(1);
-        assertThat(load.pressure(0)).isEqualTo(MemoryPressure.ALL);
+        assertThat(load.pressure()).isEqualTo(MemoryPressure.ALL);
         assertThat(load.bytes()).isEqualTo(bucket.statistics().bytes());
     }
 
@@ -113,12 +113,12 @@ class BucketLoadTest {
         load.replicated(1, bucket);
         assertThat(load.bytes()).isBetween(40_000L, 44_999L);
 
-        assertThat(load.pressure(0)).isEqualTo(MemoryPressure.ALL);
+        assertThat(load.pressure()).isEqualTo(MemoryPressure.ALL);
         exhausted.set(true);
-        assertThat(load.pressure(0)).isEqualTo(MemoryPressure.SESSIONS);
+        assertThat(load.pressure()).isEqualTo(MemoryPressure.SESSIONS);
         exhausted.set(false);
         load.replicated(2, bucket);
-        assertThat(load.pressure(0)).isEqualTo(MemoryPressure.NOTHING);
+        assertThat(load.pressure()).isEqualTo(MemoryPressure.NOTHING);
     }
 
     @Test
@@ -248,10 +248,10 @@ class BucketLoadTest {
             load.applied(0, bucket);
         }
         assertThat(load.limits(1)).isEqualTo(BucketLimits.DEFAULT.withExhaustedShares(MemoryShare.SESSIONS.bit()));
-        assertThat(load.pressure(0)).isEqualTo(MemoryPressure.ALL);
+        assertThat(load.pressure()).isEqualTo(MemoryPressure.ALL);
 
         load.replicated(1, bucket);
-        assertThat(load.pressure(0)).isEqualTo(MemoryPressure.NOTHING);
-        assertThat(load.mayLoad(0)).as("consumers continue").isTrue();
+        assertThat(load.pressure()).isEqualTo(MemoryPressure.NOTHING);
+        assertThat(load.mayLoad()).as("consumers continue").isTrue();
     }
 }

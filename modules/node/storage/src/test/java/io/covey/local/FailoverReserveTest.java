@@ -68,7 +68,7 @@ class FailoverReserveTest {
 
         for (int partition = OWN; partition < PARTITIONS; partition++) {
             load.replicated(partition, bucket);
-            assertThat(load.pressure(0)).isEqualTo(MemoryPressure.ALL);
+            assertThat(load.pressure()).isEqualTo(MemoryPressure.ALL);
             assertThat(load.isShort(0)).isEqualTo(percent > 90);
         }
         assertThat(load.bytes()).isGreaterThan(limit);

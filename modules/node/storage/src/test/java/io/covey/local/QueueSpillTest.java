@@ -370,7 +370,7 @@ class QueueSpillTest {
             over.retry(0, over.batch(0, List.of(append)));
         }
         pause(over);
-        assertThat(over.load.pressure(0)).isEqualTo(MemoryPressure.SESSIONS);
+        assertThat(over.load.pressure()).isEqualTo(MemoryPressure.SESSIONS);
         assertThat(over.drops).isEmpty();
         stop();
 

@@ -33,8 +33,8 @@ class SharedPayloadsTest {
         Message message = new Message(topic, payload, QoS.AT_LEAST_ONCE, true, Properties.EMPTY, 0, Message.NEVER);
         Batch batch = new Batch(
                 new ShardAddress(1, 0), ++sequences[partition], 1, List.of(new Command.StoreRetained(message, null)));
-        ApplyContext standing = new ApplyContext(
-                1, ApplyContext.STANDALONE_TERM, true, node -> true, 1, load.pressure(partition, batch));
+        ApplyContext standing =
+                new ApplyContext(1, ApplyContext.STANDALONE_TERM, true, node -> true, 1, load.pressure(batch));
         BatchOutcome.Applied applied =
                 (BatchOutcome.Applied) buckets.get(partition).apply(batch, standing);
         load.applied(partition, buckets.get(partition));

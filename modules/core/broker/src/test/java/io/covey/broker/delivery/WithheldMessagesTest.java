@@ -240,7 +240,7 @@ class WithheldMessagesTest {
         }
 
         assertThat(recheckCommands()).isZero();
-        assertThat(totals().queues().withheld()).isEqualTo(1_000 / topics * topics);
+        assertThat(totals().queues().withheld()).isEqualTo(1_000L / topics * topics);
     }
 
     @Test

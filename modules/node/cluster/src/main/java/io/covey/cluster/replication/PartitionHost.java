@@ -264,7 +264,7 @@ public final class PartitionHost {
                 replicasPresent(hazelcast, partition),
                 present::contain,
                 clock.millis(),
-                load.pressure(partition, batch),
+                load.pressure(batch),
                 load.observer(),
                 null,
                 load.limits(partition),

@@ -47,11 +47,13 @@ public final class SimulatedSpace {
         long bytes = 0;
         for (int partition = 0; partition < grid.partitions(); partition++) {
             Bucket bucket = member.replicas.get(partition);
-            for (Summary summary : bucket == null ? List.<Summary>of() : summariesOf(bucket)) {
-                census.add(summary.size(bucket.timeMillis()));
-                bytes += summary.queueBytes();
+            if (bucket != null) {
+                partitions.set(partition);
+                for (Summary summary : summariesOf(bucket)) {
+                    census.add(summary.size(bucket.timeMillis()));
+                    bytes += summary.queueBytes();
+                }
             }
-            partitions.set(partition, bucket != null);
         }
         SpaceUse space = new SpaceUse("the simulated space", partitions, bytes, bytesMax, FairShare.RESERVE_DIVISOR);
         member.node().shortages(space.isShort() && !over ? List.of(census.divide(space)) : List.of());
