@@ -52,6 +52,7 @@ import io.covey.bucket.queue.QueueEncoder;
 import io.covey.bucket.queue.SpillIndex;
 import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.retained.RetainedStore;
+import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionCommands;
 import io.covey.bucket.session.SessionTable;
 import io.covey.bucket.session.SubscriptionIndex;
@@ -148,7 +149,7 @@ public final class BucketState {
         maintenance = new SessionMaintenance(memoryAccount, sessions, eviction);
         queries = new OperatorQueries(sessions);
         moves = new QueueMoves(memoryAccount, spillIndex, sessions, outbox, appendOrigins);
-        delayed = new DelayedStore(memoryAccount, outbox, appendOrigins);
+        delayed = new DelayedStore(memoryAccount, outbox, appendOrigins, retained::checkDelayed);
         sliced = new SlicedSearch(sessions, maintenance, retained, delayed);
         ranked = new RankedSearch(sessions, maintenance, index, groups, retained, sliced);
         spiller = new QueueSpiller(memoryAccount, spillIndex, sessions, groups, eviction);
@@ -280,7 +281,10 @@ public final class BucketState {
     }
 
     private Result enqueueRetained(Command.EnqueueRetained enqueue, long nowMillis) {
-        memoryAccount.setAccepted(true);
+        // Beyond that size, a client that repeats its SUBSCRIBE without acknowledging would grow its queue without
+        // bound.
+        DurableState durable = sessions.findDurable(enqueue.clientId(), enqueue.epoch());
+        memoryAccount.setAccepted(durable != null && durable.queue().isBelowTwice(memoryAccount.limits()));
         Result result = queues.enqueue(enqueue, nowMillis);
         memoryAccount.setAccepted(false);
         return result;

@@ -82,9 +82,7 @@ record DropExplanation(String reason, String limit, long value, String remedy) {
             case OUTBOX_FULL ->
                 new DropExplanation(reason, "OutboxEntries", value, "The limit is fixed; check for overloaded nodes");
             case DELAYED_REJECTED ->
-                withoutLimit(
-                        reason,
-                        "A subscriber's queue or a partition stayed full; raise its limit or mqtt.delayed.retry-timeout");
+                withoutLimit(reason, "A subscriber's queue or a partition stayed full; free space, or raise its limit");
             case DELAYED_NOT_RETAINED ->
                 withoutLimit(
                         reason,
@@ -99,7 +97,10 @@ record DropExplanation(String reason, String limit, long value, String remedy) {
                 withoutLimit(
                         reason,
                         "Client events arise faster than they are published; check for stalled nodes, or select fewer");
-            case EVENT_REJECTED -> withoutLimit(reason, "A subscriber's queue or a partition is full; raise its limit");
+            case EVENT_REJECTED ->
+                withoutLimit(
+                        reason,
+                        "A subscriber's queue is full or above its fair share; resume or delete that subscriber");
             case NOT_AUTHORIZED -> withoutLimit(reason, "Allow the topic in the ACL, or narrow the subscription");
             case SESSION_CLOSED -> withoutLimit(reason, "Use a persistent session to keep messages after a disconnect");
             case CLEAN_START -> withoutLimit(reason, "Connect without Clean Start to resume the session");

@@ -106,7 +106,7 @@ public final class QueueGuard implements PublishFeatures.Capacity {
         if (!publication.isAccepted() || (deletes && publication.source.isApi())) {
             return; // the operator can always delete a retained message
         }
-        if (shortages.isEvicting() && message.qos() != QoS.AT_MOST_ONCE) {
+        if (shortages.isEvicting() && !isDroppable(publication)) {
             publication.attach(new EvictionWait(publication));
         }
         if (watching || !shortages.all().isEmpty()) {
@@ -115,6 +115,11 @@ public final class QueueGuard implements PublishFeatures.Capacity {
                 publication.attach(check);
             }
         }
+    }
+
+    /** Returns whether nobody would retry the message, so that it omits the blocked partitions instead of being rejected. */
+    private static boolean isDroppable(Publication publication) {
+        return publication.message.qos() == QoS.AT_MOST_ONCE || publication.owner.skipsBlockedQueues(publication);
     }
 
     @Override
@@ -235,7 +240,7 @@ public final class QueueGuard implements PublishFeatures.Capacity {
             if (blocker != null && measurements.size() <= REMEASURED_MAX) {
                 measurements.forEach(recent::remove);
             }
-            if (blocker != null && publication.message.qos() == QoS.AT_MOST_ONCE) {
+            if (blocker != null && isDroppable(publication)) {
                 skipped = blockedPartitions();
             }
             measurements.clear();
@@ -284,7 +289,7 @@ public final class QueueGuard implements PublishFeatures.Capacity {
 
         /** A full queue may reject other publishes by itself: it drops QoS 0, and the retries of the rest have ids. */
         private boolean isRetriedWithoutId() {
-            return publication.message.qos() != QoS.AT_MOST_ONCE
+            return !isDroppable(publication)
                     && !publication.isDelayed()
                     && !publication.isDeferrable()
                     && !isInternal();
@@ -330,7 +335,11 @@ public final class QueueGuard implements PublishFeatures.Capacity {
             if (cause == null) {
                 return;
             }
-            if (!skipped.isEmpty() && !publication.isDelayed()) { // nobody retries QoS 0, so the other receivers get it
+            if (publication.owner.skipsBlockedQueues(publication)) {
+                publication.owner.skipped(publication);
+                blocker = null;
+            } else if (!skipped.isEmpty()
+                    && !publication.isDelayed()) { // nobody retries QoS 0, so the other receivers get it
                 drops.report(Cause.REJECTED_BY_QUEUE, publication.source, publication.publisher, publication.message);
                 blocker = null;
             } else if (publication.isDeferrable()) {

@@ -16,6 +16,7 @@ import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.DelayedMessage;
 import io.covey.bucket.model.DropReport.Cause;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.bucket.model.event.TrackedMessage;
@@ -134,6 +135,10 @@ public final class DelayedPublisher {
 
         @Override
         protected boolean retries(Publication publication, QuotaReason rejection) {
+            if ((rejection == QuotaReason.RETAINED_MESSAGES || rejection == QuotaReason.RETAINED_BYTES)
+                    && context.status().hasFormat(FormatVersion.ACCEPTED_MESSAGES)) {
+                return false; // the store is far above its limits
+            }
             Message message = publication.message;
             int retrySeconds = limits.sessionSettings().extensions().delayed().retrySeconds();
             // A full node or partition accepts messages again as its queues drain, and is no fault of this message.

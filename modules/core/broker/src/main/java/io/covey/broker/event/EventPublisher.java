@@ -176,6 +176,17 @@ public final class EventPublisher extends InternalPublisher {
         }
     }
 
+    /** Returns true except for a receipt, whose tracked message gets the back-pressure instead [one outcome]. */
+    @Override
+    public boolean skipsBlockedQueues(Publication publication) {
+        return DeduplicationId.issuerOf(publication.origin()) == Issuer.EVENT;
+    }
+
+    @Override
+    public void skipped(Publication publication) {
+        reportDrop(publication, QuotaReason.SHARE);
+    }
+
     @Override
     public boolean waitsForFullSink(Publication publication) {
         return DeduplicationId.issuerOf(publication.origin()) == Issuer.RECEIPT;

@@ -232,7 +232,7 @@ public final class Admission {
             long token,
             @Nullable DeduplicationId origin) {
         Publication publication = admit(create(source, owner, capExpiry(message), publisher, token, origin));
-        if (owner.isRejectable()) { // nobody could retry a will or an event
+        if (owner.isRejectable() || owner.skipsBlockedQueues(publication)) { // a will always passes
             capacity.attach(publication);
         }
         return publication;

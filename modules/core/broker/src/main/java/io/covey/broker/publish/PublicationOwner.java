@@ -86,6 +86,14 @@ public interface PublicationOwner {
         return true;
     }
 
+    /** Returns whether a message that is not rejectable omits the partitions of queues above their fair share. */
+    default boolean skipsBlockedQueues(Publication publication) {
+        return false;
+    }
+
+    /** Reports that a message has {@linkplain #skipsBlockedQueues omitted} a partition. */
+    default void skipped(Publication publication) {}
+
     /** Returns whether a full sink rejects a message that is otherwise not rejectable, because it is retried. */
     default boolean waitsForFullSink(Publication publication) {
         return false;

@@ -299,6 +299,18 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
         }
     }
 
+    /**
+     * Drops the unacknowledged packets of a closed connection that wait for a retried will, because the client's next
+     * connection waits for them. Returns whether that has made the pipeline idle.
+     */
+    public boolean dropBehindRetriedWill() {
+        if (barriers == null || running || !barriers.awaitsRetriedWill()) {
+            return false;
+        }
+        dropQueued();
+        return isIdle();
+    }
+
     private ConnectionBarriers barriers() {
         if (barriers == null) {
             barriers = new ConnectionBarriers(session, shard.clock, shard.wheel, shard.wills, this::barrierLifted);

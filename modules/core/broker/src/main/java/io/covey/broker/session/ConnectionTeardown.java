@@ -115,9 +115,9 @@ public final class ConnectionTeardown {
         }
     }
 
-    /** Returns whether all of the client's publishes are complete. */
+    /** Returns whether all of the client's publishes are complete, after dropping those that may wait indefinitely. */
     boolean isComplete() {
-        return pipeline.isIdle() && isReceived();
+        return (pipeline.isIdle() || pipeline.dropBehindRetriedWill()) && isReceived();
     }
 
     /**

@@ -27,6 +27,8 @@ public final class ConnectionBarriers {
     /** Whether a step also holds back all SUBSCRIBEs and UNSUBSCRIBEs. */
     private boolean holdsRequests;
 
+    private boolean awaitsWills;
+
     /** @param lifted runs when queued packets may be able to continue */
     public ConnectionBarriers(
             SessionHandle session, ShardClock clock, TimerWheel wheel, PendingWills wills, Runnable lifted) {
@@ -72,7 +74,17 @@ public final class ConnectionBarriers {
 
     /** Holds back publishes until the client's pending wills are published. */
     public void holdForWills() {
-        wills.precede(session.clientId(), holdPublishes(PublishWait.WILL, OrderingBarrier.NO_TIMEOUT));
+        Runnable step = holdPublishes(PublishWait.WILL, OrderingBarrier.NO_TIMEOUT);
+        awaitsWills = true;
+        wills.precede(session.clientId(), () -> {
+            awaitsWills = false;
+            step.run();
+        });
+    }
+
+    /** Returns whether publishes are held back for a will that waits for memory. */
+    public boolean awaitsRetriedWill() {
+        return awaitsWills && wills.isRetrying(session.clientId());
     }
 
     /** Returns what the first queued publish waits for, or null. */

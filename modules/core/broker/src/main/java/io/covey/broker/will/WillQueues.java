@@ -101,6 +101,12 @@ public final class WillQueues implements PendingWills {
     }
 
     @Override
+    public boolean isRetrying(String clientId) {
+        ClientQueue queue = queues.get(clientId);
+        return queue != null && queue.retrying;
+    }
+
+    @Override
     public void precede(String clientId, Runnable next) {
         wills.precede(clientId, next);
         ClientQueue queue = queues.get(clientId);
@@ -193,6 +199,10 @@ public final class WillQueues implements PendingWills {
                 List.copyOf(due.values()).forEach(will -> will.left.run()); // they stay in their outbox
                 return false;
             }
+            // A connection that closed before the first rejection still waits for the will.
+            List.copyOf(registry.unsettled(clientId)).stream()
+                    .filter(SessionHandle::isEnding)
+                    .forEach(SessionHandle::settle);
             return true;
         }
 

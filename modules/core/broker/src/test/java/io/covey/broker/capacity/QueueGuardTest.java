@@ -6,6 +6,7 @@ import io.covey.broker.TestBuckets.Fault;
 import io.covey.broker.TestClient;
 import io.covey.broker.TestCluster;
 import io.covey.bucket.command.SpaceCommand;
+import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.share.Shortage;
 import io.covey.protocol.Properties;
@@ -143,6 +144,25 @@ class QueueGuardTest {
         pass(50);
 
         assertThat(reasonOf(publisher)).startsWith("the backlog of the offline subscribers to 'all' ");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"$events/client_connected", "$share/g/$events/client_connected"})
+    void clientEventsSkipALargeQueue(String filter) {
+        subscriber("abandoned", filter, 3_600).disconnect();
+        IntStream.range(0, 30).forEach(i -> other.client().connect("early" + i, true, 0));
+        pass(1_000);
+        TestClient healthy = subscriber("healthy", "$events/client_connected", 60);
+        runShort();
+
+        other.client().connect("skipped", true, 0);
+        pass(500);
+
+        assertThat(healthy.payloads()).anyMatch(json -> json.contains("skipped"));
+        assertThat(other.events.lost).extracting(DropReport::cause).containsExactly(DropReport.Cause.EVENT_REJECTED);
+        assertThat(resume("abandoned"))
+                .anyMatch(json -> json.contains("early29"))
+                .noneMatch(json -> json.contains("skipped"));
     }
 
     @Test

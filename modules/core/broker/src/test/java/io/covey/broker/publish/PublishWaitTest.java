@@ -1,5 +1,6 @@
 package io.covey.broker.publish;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.broker.TestBuckets.Fault;
@@ -9,7 +10,10 @@ import io.covey.broker.waiting.PublishWait;
 import io.covey.broker.waiting.WaitingPublish;
 import io.covey.bucket.batch.MemoryPressure;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
+import io.covey.protocol.packet.ConnAck;
+import io.covey.protocol.packet.Connect;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -68,6 +72,33 @@ class PublishWaitTest {
 
         assertThat(waits()).extracting(WaitingPublish::reason).containsExactly(PublishWait.RETRY);
         assertThat(waits()).extracting(WaitingPublish::quota).containsExactly(QuotaReason.NODE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0", "1"})
+    void aClientReconnectsWhileItsWillIsRetried(int shard) {
+        TestClient subscriber = node.client(1).connect("subscriber", true, 600);
+        subscriber.subscribe("a", QoS.AT_LEAST_ONCE);
+        Connect.Will will = new Connect.Will("a", "will".getBytes(UTF_8), QoS.AT_LEAST_ONCE, false, Properties.EMPTY);
+        TestClient first = node.client(0).connect("c", false, 600, will);
+        cluster.time.pass(100);
+        cluster.buckets.pressure = MemoryPressure.NOTHING;
+        first.breakConnection();
+        cluster.time.pass(100);
+        TestClient second = node.client(0).connect("c", false, 600);
+        second.publish("a", "unacknowledged", QoS.AT_LEAST_ONCE);
+        second.publish("a", "unacknowledged", QoS.EXACTLY_ONCE);
+        cluster.time.pass(100);
+
+        TestClient third = node.client(shard).connect("c", false, 600);
+        cluster.time.pass(1_000);
+
+        assertThat(second.pubAcks()).isEmpty();
+        assertThat(third.all(ConnAck.class)).extracting(ConnAck::sessionPresent).containsExactly(true);
+        third.publish("a", "later", QoS.AT_LEAST_ONCE);
+        cluster.buckets.pressure = MemoryPressure.ALL;
+        cluster.time.pass(1_000);
+        assertThat(subscriber.payloads()).containsExactly("will", "later");
     }
 
     private void holdResponsesTo(String command) {

@@ -33,6 +33,8 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The delayed messages of a bucket's clients. A message that is due moves to the outbox, or stays here while the outbox
@@ -57,11 +59,17 @@ public final class DelayedStore {
     private final MemoryAccount memoryAccount;
     private final Outbox outbox;
     private final DeduplicationTable origins;
+    private final Function<Message, @Nullable QuotaReason> retainedLimit;
     private final TreeMap<DelayedKey, DelayedMessage> messages = new TreeMap<>();
     private long bytes;
     private boolean releaseRequested;
 
-    public DelayedStore(MemoryAccount memoryAccount, Outbox outbox, DeduplicationTable origins) {
+    public DelayedStore(
+            MemoryAccount memoryAccount,
+            Outbox outbox,
+            DeduplicationTable origins,
+            Function<Message, @Nullable QuotaReason> retainedLimit) {
+        this.retainedLimit = retainedLimit;
         this.memoryAccount = memoryAccount;
         this.outbox = outbox;
         this.origins = origins;
@@ -83,6 +91,9 @@ public final class DelayedStore {
                         && bytes + delayed.bytes() > memoryAccount.limits().bucketBytesMax() / BUCKET_SHARE);
         QuotaReason quotaReason =
                 full ? QuotaReason.DELAYED_MESSAGES : memoryAccount.checkMessageQuota(delayed.bytes());
+        if (quotaReason == null) {
+            quotaReason = retainedLimit.apply(delayed.message());
+        }
         if (quotaReason == null && origin != null && origins.holdsTooMany(origin)) {
             quotaReason = QuotaReason.QOS2;
         }

@@ -7,6 +7,7 @@ import io.covey.bucket.memory.OutcomeRecorder;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.Partitions;
+import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.event.ClientEvent;
 import io.covey.bucket.outbox.Outbox;
 import io.covey.bucket.queue.FragmentSection;
@@ -38,12 +39,17 @@ public final class EventLog {
     private static final long BACKLOG_BYTES_MIN = 96 << 10;
     /** Tracked messages are rejected while the events take more than this fraction of the bucket's limit. */
     private static final int RECEIPT_SHARE = 4;
+    /** On a node without memory, the events may take this fraction of the bucket's size. */
+    private static final int EXHAUSTED_SHARE = 4;
 
     private final MemoryAccount memoryAccount;
     private final Outbox outbox;
     private final DroppedBroadcasts broadcasts;
     private final ArrayDeque<ClientEvent> pending = new ArrayDeque<>(0);
     private long bytes;
+
+    /** The part of {@link #bytes} that refusing connections limits. */
+    private long connectionBytes;
 
     public EventLog(MemoryAccount memoryAccount, Outbox outbox) {
         this.memoryAccount = memoryAccount;
@@ -55,8 +61,10 @@ public final class EventLog {
     void add(ClientEvent event, boolean isDrop) {
         long bucketBytesMax = memoryAccount.limits().bucketBytesMax();
         long bytesMax = isDrop ? Math.min(DROP_BYTES_MAX, bucketBytesMax / DROP_SHARE) : bucketBytesMax;
-        if (bytes < bytesMax
-                || (bytes / 2 < bytesMax && hasReserve(event.detail().kind()))) {
+        boolean fits = isDrop || !memoryAccount.hasFormat(FormatVersion.ACCEPTED_MESSAGES)
+                ? bytes < bytesMax
+                : hasSpaceFor(event);
+        if (fits) {
             restore(event);
         } else {
             outbox.countDropped();
@@ -67,21 +75,32 @@ public final class EventLog {
         }
     }
 
-    /** Returns whether events of this kind may exceed the limit, because refusing connections limits them. */
-    private boolean hasReserve(EventKind kind) {
-        return (kind == EventKind.CONNECTED || kind == EventKind.DISCONNECTED || kind == EventKind.EXPIRED)
-                && memoryAccount.hasFormat(FormatVersion.ACCEPTED_MESSAGES);
+    /** Keeps a separate limit for subscription events, so that one client's loop cannot refuse the connections of others. */
+    private boolean hasSpaceFor(ClientEvent event) {
+        if (bytes >= BACKLOG_BYTES_MIN
+                && bytes > memoryAccount.bytes() / EXHAUSTED_SHARE
+                && memoryAccount.checkSessionQuota(1) == QuotaReason.NODE) {
+            return false; // nothing else limits the events of resumed sessions before the heap is full
+        }
+        long bytesMax = memoryAccount.limits().bucketBytesMax();
+        return isOfConnection(event) ? bytes / 2 < bytesMax : bytes - connectionBytes < bytesMax / 2;
     }
 
-    /** Returns whether the remaining space is needed for the events of the clients that are connected. */
+    private static boolean isOfConnection(ClientEvent event) {
+        EventKind kind = event.detail().kind();
+        return kind == EventKind.CONNECTED || kind == EventKind.DISCONNECTED || kind == EventKind.EXPIRED;
+    }
+
+    /** Returns whether the remaining space is needed for the events of the existing sessions. */
     boolean isNearlyFull() {
-        return bytes >= memoryAccount.limits().bucketBytesMax() / 2
-                || (bytes >= BACKLOG_BYTES_MIN && memoryAccount.checkSessionQuota(1) != null);
+        return connectionBytes >= memoryAccount.limits().bucketBytesMax() / 2
+                || (connectionBytes >= BACKLOG_BYTES_MIN && memoryAccount.checkSessionQuota(1) != null);
     }
 
     /** Appends an event regardless of the limits. */
     void restore(ClientEvent event) {
         pending.add(event);
+        connectionBytes += isOfConnection(event) ? event.bytes() : 0;
         bytes += event.bytes();
         memoryAccount.add(event.bytes());
     }
@@ -130,6 +149,7 @@ public final class EventLog {
                 && pageBytes < PAGE_BYTES_MAX) {
             ClientEvent event = pending.remove();
             page.add(event);
+            connectionBytes -= isOfConnection(event) ? event.bytes() : 0;
             pageBytes += event.bytes();
         }
         bytes -= pageBytes;

@@ -81,7 +81,9 @@ public final class EventRecorder {
 
     /** Returns whether a new connection of this client would raise events for which the log has no space. */
     public boolean isFullFor(String clientId) {
-        return interest != 0 && log.isNearlyFull() && SessionKind.of(clientId).raisesEvents();
+        return (wants(EventKind.CONNECTED) || wants(EventKind.DISCONNECTED))
+                && log.isNearlyFull()
+                && SessionKind.of(clientId).raisesEvents();
     }
 
     /** Records an event of a session, if its kind is wanted. */

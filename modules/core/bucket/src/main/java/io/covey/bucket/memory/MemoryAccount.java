@@ -161,14 +161,12 @@ public final class MemoryAccount {
         appendsEvent = now && hasFormat(FormatVersion.ACCEPTED_MESSAGES);
     }
 
-    /** Returns the quota for which the publisher of the current client event must pause, or null. */
+    /**
+     * Returns the quota for which the publisher of the current client event must pause, or null. It pauses only if queued
+     * messages take most of the bucket: the waiting events count as memory too, and only publishing frees them.
+     */
     public @Nullable QuotaReason checkEventQuota() {
-        return appendsEvent ? checkSessionQuota(1) : null;
-    }
-
-    /** Returns whether the current message was accepted earlier, so that no publisher is left to reject (ADR 0049). */
-    public boolean isAccepted() {
-        return accepted;
+        return appendsEvent && messageBytes > stateBytes() ? checkSessionQuota(1) : null;
     }
 
     /** Returns whether a full queue with these limits takes the current message. A policy that drops still applies. */
@@ -300,7 +298,7 @@ public final class MemoryAccount {
         queuedPayloadBytes += Message.isLarge(payload) ? (long) by * payload.length : 0;
     }
 
-    /** Estimates the part of {@link #bytes} that is not queued messages. Not part of the replicated state. */
+    /** Estimates the part of {@link #bytes} that is not queued messages. All replicas derive the same value. */
     public long stateBytes() {
         return bytes - messageBytes;
     }

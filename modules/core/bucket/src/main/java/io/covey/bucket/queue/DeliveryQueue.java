@@ -194,6 +194,11 @@ public final class DeliveryQueue implements SpillableQueue {
         return admits(messages() + entries - 1, bytes(), entriesBytes, limits);
     }
 
+    /** Returns whether the queue is below twice its limits. */
+    public boolean isBelowTwice(BucketLimits limits) {
+        return admits(messages() / 2, bytes() / 2, 1, limits);
+    }
+
     boolean admits(int messages, long present, long entryBytes, BucketLimits limits) {
         return messages < sessionLimits.messagesMax(limits) && present + entryBytes <= sessionLimits.bytesMax(limits);
     }

@@ -64,6 +64,12 @@ public final class RetainedStore {
     /** Such updates may exceed {@link BucketLimits#retainedBytesMax} by this fraction, which new topics cannot use. */
     private static final int UPDATE_RESERVE_DIVISOR = 16;
 
+    /** Wills and due delayed messages may fill the store to this multiple of its limits. */
+    private static final int ACCEPTED_FACTOR = 2;
+
+    /** The least count to which that factor applies, because few topics spread unevenly over the partitions. */
+    private static final int ACCEPTED_LIMIT_MIN = 8;
+
     private final MemoryAccount memoryAccount;
     private final DeduplicationTable origins;
     private final RetainedIndex index;
@@ -177,7 +183,7 @@ public final class RetainedStore {
         }
         if (DeduplicationId.issuerOf(retain.origin()) == Issuer.OUTBOX
                 && memoryAccount.hasFormat(FormatVersion.ACCEPTED_MESSAGES)) {
-            return memoryAccount.checkSessionQuota(added); // a will or a delayed message [MQTT-3.1.2-15]
+            return quotaOfAccepted(newTopic, added); // a will or a delayed message [MQTT-3.1.2-15]
         }
         BucketLimits limits = memoryAccount.limits();
         boolean small = (index.size() >= limits.retainedMessagesMax() || bytes + added > limits.retainedBytesMax())
@@ -201,6 +207,43 @@ public final class RetainedStore {
                         && message.sizeBytes() <= UPDATE_GROWTH_BYTES_MAX
                 ? memoryAccount.checkSessionQuota(added)
                 : full;
+    }
+
+    /**
+     * Returns the quota that a will or a due delayed message would exceed, or null. A resumed session is never refused, so
+     * only this check limits a client that brings a new will topic each time.
+     */
+    private @Nullable QuotaReason quotaOfAccepted(boolean newTopic, long added) {
+        BucketLimits limits = memoryAccount.limits();
+        if (newTopic && index.size() / ACCEPTED_FACTOR >= Math.max(ACCEPTED_LIMIT_MIN, limits.retainedMessagesMax())) {
+            return QuotaReason.RETAINED_MESSAGES;
+        }
+        boolean full =
+                bytes / ACCEPTED_FACTOR >= limits.retainedBytesMax() || !limits.admits(MemoryShare.RETAINED, true);
+        return full && (newTopic || added > UPDATE_GROWTH_BYTES_MAX)
+                ? QuotaReason.RETAINED_BYTES
+                : memoryAccount.checkSessionQuota(added);
+    }
+
+    /**
+     * Returns the limit that rejects a delayed message because it is to be retained, or null. This bucket is a sample for
+     * the topic's, since both have an equal part of the limits.
+     */
+    public @Nullable QuotaReason checkDelayed(Message message) {
+        if (!message.retain()
+                || message.payload().length == 0
+                || !memoryAccount.hasFormat(FormatVersion.ACCEPTED_MESSAGES)) {
+            return null;
+        }
+        BucketLimits limits = memoryAccount.limits();
+        if (index.size() >= limits.retainedMessagesMax()) {
+            return QuotaReason.RETAINED_MESSAGES;
+        }
+        return bytes < limits.retainedBytesMax()
+                        && memoryAccount.admitsStored(
+                                MemoryShare.RETAINED, message.topic(), message.sizeBytes(), bytes - admin.bytes())
+                ? null
+                : QuotaReason.RETAINED_BYTES;
     }
 
     public Result read(Command.ReadRetained read, long nowMillis) {

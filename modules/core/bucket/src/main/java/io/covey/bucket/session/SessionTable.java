@@ -25,7 +25,6 @@ import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.tenant.FairShare;
 import io.covey.protocol.Message;
 import io.covey.protocol.topic.EventKind;
-import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.ShardAddress;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -304,7 +303,8 @@ public final class SessionTable {
     }
 
     private @Nullable QuotaReason exceededByPending(Command.OpenSession open, @Nullable SessionState present) {
-        if (events.isFullFor(open.clientId()) && !mayFreeSpace(present)) {
+        // A persistent session can always be resumed, even if its events are then dropped.
+        if ((present == null || present.durable() == null) && events.isFullFor(open.clientId())) {
             return QuotaReason.RECEIPTS;
         }
         Will will = open.will();
@@ -317,14 +317,6 @@ public final class SessionTable {
             return QuotaReason.RETAINED_BYTES;
         }
         return outbox.admitsWill(open.clientId()) ? null : QuotaReason.QUEUE;
-    }
-
-    /** Returns whether a session may consume the backlog for which the client events wait. */
-    private static boolean mayFreeSpace(@Nullable SessionState session) {
-        DurableState durable = session == null ? null : session.durable();
-        return durable != null
-                && (durable.queue().messages() > 0
-                        || durable.subscriptions().stream().anyMatch(each -> TopicFilters.isShared(each.filter())));
     }
 
     /** Returns a rejection if a new session would exceed a quota, otherwise null. */

@@ -3,7 +3,9 @@ package io.covey.bucket.event;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.bucket.TestBucket;
+import io.covey.bucket.batch.MemoryPressure;
 import io.covey.bucket.command.Command;
+import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.OutboxEntry;
@@ -12,10 +14,12 @@ import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueLimits;
+import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.event.ClientDetails;
 import io.covey.bucket.model.event.ClientEvent;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.QoS;
+import io.covey.protocol.topic.EventKind;
 import io.covey.protocol.topic.EventTopics;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -146,21 +150,69 @@ class EventLogTest {
     }
 
     @Test
-    void aNearlyFullLogRefusesConnectionsExceptThoseWithABacklog() {
+    void aNearlyFullLogRefusesOnlyNewSessions() {
         bucket = new TestBucket(new BucketLimits(10, 1 << 20, 10_000, 128));
-        long epoch = bucket.connect("consumer").epoch();
-        bucket.subscribe("consumer", epoch, "t", QoS.AT_LEAST_ONCE);
-        bucket.close("consumer", epoch);
-        bucket.publish("t", "m");
-        long opened = IntStream.range(0, 30)
-                .filter(i -> bucket.batch(RECORD, open("c", null)).results().get(1) instanceof Result.SessionOpened)
-                .count();
+        assertThat(IntStream.range(0, 10).allMatch(i -> opens(RECORD, "c"))).isTrue();
 
-        assertThat(opened).isBetween(2L, 29L);
-        assertThat(bucket.batch(RECORD, open("consumer", null)).results().get(1))
-                .isInstanceOf(Result.SessionOpened.class);
-        assertThat(publishAll()).hasSize(2 * (int) opened);
-        assertThat(bucket.owner.statistics().losses().wills()).isZero();
+        assertThat(opens(RECORD, "new")).isFalse();
+        assertThat(opens(new EventCommand.RecordEvents(EventKind.ACKED.bit(), "n2"), "receipts"))
+                .isTrue();
+        assertThat(publishAll()).hasSize(19);
+        assertThat(opens(RECORD, "new")).isTrue();
+    }
+
+    private boolean opens(Command record, String clientId) {
+        return bucket.batch(record, open(clientId, null)).results().get(1) instanceof Result.SessionOpened;
+    }
+
+    @Test
+    void aNodeWithoutMemoryResumesSessionsAndBoundsTheirEvents() {
+        opens(RECORD, "c");
+        bucket.room = MemoryPressure.NOTHING;
+
+        bucket.batch(Stream.concat(
+                        Stream.of(RECORD),
+                        Stream.generate(() -> open("c", null)).limit(1_000))
+                .toArray(Command[]::new));
+
+        assertThat(bucket.lastResult.results()).last().isInstanceOf(Result.SessionOpened.class);
+        assertThat(bucket.owner.statistics().bytes()).isBetween(96L << 10, 110L << 10);
+        assertThat(bucket.owner.takeDrops()).extracting(DropReport::cause).containsOnly(DropReport.Cause.EVENTS_FULL);
+    }
+
+    @Test
+    void subscriptionEventsRefuseNoConnection() {
+        bucket = new TestBucket(new BucketLimits(10, 1 << 20, 10_000, 128));
+        opens(RECORD, "c");
+        for (int i = 0; i < 30; i++) {
+            bucket.batch(
+                    RECORD,
+                    new Command.Subscribe("c", 1, List.of(TestBucket.subscription("t", QoS.EXACTLY_ONCE))),
+                    new Command.Unsubscribe("c", 1, List.of("t")));
+        }
+
+        assertThat(opens(RECORD, "new")).isTrue();
+        assertThat(publishAll()).last().extracting(ClientEvent::clientId).isEqualTo("new");
+    }
+
+    @Test
+    void waitingEventsDoNotPauseTheirOwnPublisher() {
+        long epoch = bucket.connect("reader").epoch();
+        bucket.subscribe("reader", epoch, "$events/#", QoS.AT_LEAST_ONCE);
+        IntStream.range(0, 20).forEach(i -> opens(RECORD, "c"));
+        bucket.room = MemoryPressure.NOTHING;
+
+        assertThat(appendEvent(1, "small").refused()).isNull();
+        assertThat(appendEvent(2, "x".repeat(50_000)).refused()).isEqualTo(QuotaReason.NODE);
+        bucket.acknowledge("reader", epoch, 1, 2);
+        assertThat(appendEvent(2, "retried").refused()).isNull();
+    }
+
+    private Result.Appended appendEvent(int number, String payload) {
+        return bucket.run(new Command.Append(
+                bucket.message(EventKind.CONNECTED.topic(), payload, QoS.EXACTLY_ONCE),
+                "p",
+                DeduplicationId.ofEvent(0, bucket.nowMillis, number)));
     }
 
     @Test

@@ -144,6 +144,11 @@ class LimitsTest {
 
         assertThat(handed.entries()).hasSize(2);
         assertThat(bucket.describe("c").queue().droppedByLimit()).isZero();
+
+        Result.Dispatched atTwice = bucket.run(new Command.EnqueueRetained("c", epoch, List.of(item)));
+
+        assertThat(atTwice.entries()).isEmpty();
+        assertThat(bucket.describe("c").queue().droppedByLimit()).isEqualTo(1);
     }
 
     @Test

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.bucket.TestBucket;
 import io.covey.bucket.command.Command;
+import io.covey.bucket.command.DeduplicationId;
+import io.covey.bucket.command.DelayedCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.DelayedMessage;
 import io.covey.bucket.model.MemoryShare;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.Will;
@@ -52,6 +55,43 @@ class MemoryShareTest {
                 .isEqualTo(new Result.QuotaExceeded(QuotaReason.RETAINED_BYTES));
         assertThat(bucket.open("known", false, 600, 10, will).epoch()).isPositive();
         assertThat(bucket.open("plain", true, 0).epoch()).isPositive();
+    }
+
+    @Test
+    void aDelayedRetainedMessageIsRejectedOnArrival() {
+        retain("status", "on");
+        assertThat(delay("x", true)).isInstanceOf(Result.Done.class);
+
+        exhaust(MemoryShare.RETAINED);
+        assertThat(delay("x", true)).isEqualTo(new Result.QuotaExceeded(QuotaReason.RETAINED_BYTES));
+        bucket.active = BucketLimits.DEFAULT.withCounts(100, 1, 1 << 20);
+        assertThat(delay("x", true)).isEqualTo(new Result.QuotaExceeded(QuotaReason.RETAINED_MESSAGES));
+        assertThat(delay("x", false)).isInstanceOf(Result.Done.class);
+        assertThat(delay("", true)).isInstanceOf(Result.Done.class);
+    }
+
+    private Result delay(String payload, boolean retain) {
+        Message message = bucket.message("t", payload, QoS.AT_LEAST_ONCE, retain, Message.NEVER);
+        return bucket.answer(new DelayedCommand.Store(new DelayedMessage("p", "", "", message), 60, 10, null));
+    }
+
+    @Test
+    void willsAddTopicsOnlyUpToASecondLimit() {
+        bucket.active = BucketLimits.DEFAULT.withCounts(100, 10, 1 << 20);
+        assertThat(IntStream.rangeClosed(1, 20).mapToObj(i -> retainWill("t" + i, i)))
+                .containsOnlyNulls();
+        assertThat(retainWill("more", 21)).isEqualTo(QuotaReason.RETAINED_MESSAGES);
+
+        bucket.active = BucketLimits.DEFAULT.withExhaustedShares(0b1111);
+        assertThat(retainWill("t1", 22)).isNull();
+        assertThat(retainWill("more", 23)).isEqualTo(QuotaReason.RETAINED_BYTES);
+    }
+
+    private QuotaReason retainWill(String topic, int number) {
+        Message will = bucket.message(topic, "x".repeat(10 * number), QoS.AT_LEAST_ONCE, true, Message.NEVER);
+        return bucket.<Result.RetainedStored>run(
+                        new Command.StoreRetained(will, DeduplicationId.ofOutbox(0, number, number)))
+                .refused();
     }
 
     @Test

@@ -123,8 +123,8 @@ public final class DropFindings {
                         "Make the clients consume faster, or use persistent sessions");
             case OUTBOX_FULL ->
                 new Cause(
-                        "too many wills were pending",
-                        "Check the log for the subscribers or partitions that hold the wills up");
+                        "a partition had too many pending client events or operations",
+                        "Check for stalled or full nodes, or select fewer client events");
             case PUBLISH_RATE ->
                 new Cause(
                         "a publisher of QoS 0 messages exceeded its rate limit",
