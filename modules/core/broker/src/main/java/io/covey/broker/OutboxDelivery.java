@@ -20,6 +20,7 @@ import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.numbering.Issuer;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeState;
+import io.covey.protocol.Message;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -192,10 +193,11 @@ final class OutboxDelivery {
 
     /** A dead letter would outlast the deletion of its tenant. */
     private long limitForBacklog(OutboxEffect.StoreDeadLetter store) {
-        LocalTenant tenant = tenants.of(store.letter().message().topic());
-        return tenant != null && tenant.isDeleted()
-                ? 0
-                : state.deadLetterBudget().limitForBacklog(store.from().name());
+        Message message = store.letter().message();
+        LocalTenant tenant = tenants.of(message.topic());
+        boolean keeps = (tenant == null || !tenant.isDeleted())
+                && state.deadLetterBudget().keepsBacklog(store.from().name(), message.publishedAtMillis());
+        return keeps ? Long.MAX_VALUE : 0;
     }
 
     /** Lets a bucket forget the publishes of the clients that have completed them, or have no session [exactly once]. */

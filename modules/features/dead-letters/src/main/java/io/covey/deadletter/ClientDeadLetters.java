@@ -35,6 +35,7 @@ public final class ClientDeadLetters implements DeadLetterBudget {
     private @Nullable Node node;
     private long polls;
     private volatile boolean stored;
+    private volatile BacklogBudget backlogs = BacklogBudget.EMPTY;
     private volatile List<Usage> usage = List.of();
 
     /** The size of all queues of one owner. */
@@ -62,10 +63,9 @@ public final class ClientDeadLetters implements DeadLetterBudget {
     }
 
     @Override
-    public long limitForBacklog(String filter) {
+    public boolean keepsBacklog(String filter, long publishedAtMillis) {
         stored = true;
-        long limit = monitor.reserve();
-        return keepsBacklogs && bytesOf(Owner.BACKLOGS) < limit ? limit : 0;
+        return keepsBacklogs && backlogs.keeps(filter, publishedAtMillis);
     }
 
     /** Returns the owners that had dead letters at the last poll. */
@@ -75,6 +75,11 @@ public final class ClientDeadLetters implements DeadLetterBudget {
 
     /** Evaluates the last listings of the partitions, and requests the next. Does not block. */
     public synchronized void poll() {
+        Node current = node;
+        if (current != null && current.state().serving()) {
+            backlogs = backlogs.after(
+                    listings.values(), monitor.reserve(), current.operatorLoop().clusterMillis());
+        }
         long before = bytesOf(Owner.INVALID);
         usage = Stream.of(
                         measure(Owner.INVALID, DeadLetterQueueId.INVALID_MESSAGES.name()), measure(Owner.BACKLOGS, "*"))
@@ -83,7 +88,6 @@ public final class ClientDeadLetters implements DeadLetterBudget {
         if (bytesOf(Owner.INVALID) < before) { // a replay or a purge
             IntStream.range(0, PUBLISHER_SLOTS).forEach(slot -> invalidBytes.set(slot, 0));
         }
-        Node current = node;
         if (current == null
                 || !current.state().serving()
                 || !(stored || !usage.isEmpty() || ++polls % IDLE_POLLS == 0)) {
@@ -124,6 +128,7 @@ public final class ClientDeadLetters implements DeadLetterBudget {
         }
         // Floods of invalid messages are rejected from half of the limit.
         monitor.configure(owner, Map.of(name, Math.max(1, monitor.reserve() / (owner == Owner.INVALID ? 2 : 1))));
-        return new Usage(owner, letters, bytes, monitor.measure(owner, name, bytes));
+        boolean full = monitor.measure(owner, name, bytes) || (owner == Owner.BACKLOGS && backlogs.isAtQueueLimit());
+        return new Usage(owner, letters, bytes, full);
     }
 }

@@ -8,7 +8,7 @@ import io.covey.protocol.Message;
 import io.covey.targets.SinkRecord;
 
 /** Encodes and decodes the dead letters of sinks. */
-final class SinkLetters {
+public final class SinkLetters {
     /** The next free version is 3, because {@link RequeuedLetter} uses 2. */
     private static final int VERSION = 1;
 
@@ -37,7 +37,7 @@ final class SinkLetters {
         return QueuedRow.withPayload(letter, in.raw(in.remaining()));
     }
 
-    static DeadLetter ofSink(Message stored) {
+    public static DeadLetter ofSink(Message stored) {
         Message letter = RequeuedLetter.unwrap(stored);
         ByteReader in = new ByteReader(letter.payload());
         String reason = in.u8() == VERSION ? in.string() : "the dead letter has an unknown format version";

@@ -16,7 +16,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes the dead letters of sources. A letter contains the whole record. */
-final class SourceLetters {
+public final class SourceLetters {
 
     private static final int VERSION = 1;
     private static final int REASON_CHARS_MAX = 1_000;
@@ -85,7 +85,7 @@ final class SourceLetters {
     }
 
     /** Describes a letter for the operator. */
-    static DeadLetter describe(Message letter) {
+    public static DeadLetter describe(Message letter) {
         Step step = decode(letter);
         if (step == null) {
             return new DeadLetter(letter.publishedAtMillis(), "the dead letter has an unknown format version", null);

@@ -212,9 +212,9 @@ class MessageValidationTest {
                 assertThat(again.exchange(publish(2, 2, "kept", "two"))).isInstanceOf(PubRec.class);
                 assertThat(again.exchange(publish(2, 3, "kept", "valid"))).isInstanceOf(PubRec.class);
                 assertThat(node.api("GET", "dead-letters", "").encode())
-                        .contains("\"name\":\"invalid.messages\",\"deadLetters\":2");
-                assertThat(node.api("POST", letters + "/replay", "").getLong("replayed"))
-                        .isEqualTo(2);
+                        .contains("\"name\":\"invalid.messages\",\"deadLetters\":3");
+                assertThat(node.api("POST", letters + "/replay", "").getLong("failed"))
+                        .isEqualTo(1);
                 again.exchange(publish(1, 4, "kept", "last"));
             }
 
@@ -223,8 +223,28 @@ class MessageValidationTest {
                         .asString(UTF_8)
                         .isEqualTo(payload);
             }
-            assertThat(node.api("GET", letters, "").getLong("total")).isZero();
+            assertThat(node.api("GET", letters, "").getLong("total")).isEqualTo(1);
         }
+    }
+
+    @Test
+    void theDeadLettersOfARemovedSinkCanBeListedAndPurged() throws Exception {
+        String letters = "dead-letters/sinks.gone";
+        node.api(
+                "PATCH",
+                "configuration",
+                JsonObject.of(
+                        "sinks.gone.type", "republish", "sinks.gone.topics", "gone", "sinks.gone.topic", "small/gone"));
+        try (Client client = new Client(V5, "gone")) {
+            for (int i = 0; i < 100 && node.api("GET", letters, "").getLong("total") == 0; i++) {
+                client.exchange(publish(1, 1, "gone", "10")); // the sink may not have started yet
+                Thread.sleep(100);
+            }
+        }
+        node.api("DELETE", "configuration?key=sinks.gone", "");
+
+        assertThat(node.api("GET", letters, "").encode()).contains("validation small");
+        assertThat(node.api("DELETE", letters, "").getLong("purged")).isPositive();
     }
 
     @Test

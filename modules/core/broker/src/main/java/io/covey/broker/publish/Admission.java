@@ -102,7 +102,7 @@ public final class Admission {
     }
 
     /** Completes the admission of a connection's publish that has no violation. */
-    Publication admitValid(Publication publication, SessionHandle connection) {
+    private Publication admitValid(Publication publication, SessionHandle connection) {
         MessageSource source = publication.source;
         Message message = publication.message;
         connection.events().publishReceived(publication.publisher, message);
@@ -125,6 +125,11 @@ public final class Admission {
         }
         capacity.attach(publication);
         return publication;
+    }
+
+    /** Applies its tenant's rules to an invalid message that is to become a dead letter. */
+    void admitDeadLetter(Publication invalid) {
+        tenants.admitDeadLetter(invalid);
     }
 
     void rejectedByQueue(Publication publication) {

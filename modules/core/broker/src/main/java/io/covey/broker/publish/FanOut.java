@@ -9,6 +9,7 @@ import io.covey.broker.link.ShardMessage;
 import io.covey.broker.runtime.BackPressureSource;
 import io.covey.broker.shared.SharedAppends;
 import io.covey.broker.shared.SharedFanOut;
+import io.covey.broker.spi.MessageSource;
 import io.covey.broker.tenant.Remainder;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
@@ -180,7 +181,8 @@ public final class FanOut {
                             result -> spread.completed(
                                     publication, publication.fromBucket(bucket.partition(), bucket.groups(), result)));
         }
-        remainder.parts().forEach(part -> spread.sendToPart(publication, part.queue(), part.generation()));
+        boolean replay = publication.source == MessageSource.KAFKA;
+        remainder.parts().forEach(part -> spread.sendToPart(publication, part.queue(), part.generation(), replay));
     }
 
     private @Nullable BackPressureSource startShared(Publication publication, SharedRoute route) {

@@ -162,7 +162,7 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
                 resends = null;
             }
             if (publication.violation != null || publication.refused == QuotaReason.TENANT) {
-                awaitResendOf(publication.violation == null ? TENANT_QUOTA : publication.violation);
+                notAdmitted(publication);
             }
         }
         responses.expect(publication);
@@ -174,7 +174,12 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
         }
     }
 
-    private void awaitResendOf(Violation rejection) {
+    private void notAdmitted(Publication publication) {
+        if (responses.keeps(publication)) {
+            shard.admission.admitDeadLetter(publication);
+        }
+        Violation rejection =
+                publication.violation == null || publication.refused != null ? TENANT_QUOTA : publication.violation;
         if (awaitingResend == null && rejection.isRetryable() && responses.reconnectsToRetry()) {
             awaitingResend = rejection;
         }
@@ -193,8 +198,11 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
                         session.clientId(), session.incarnation(), number.number(), number.floor()); // [MQTT-4.3.3-10]
                 publication.resent = number.repeated();
                 publication.retainsAgain = replaced && number.repeated();
-                if (number.invalid() || publication.violation != null) {
-                    followFirstAttempt(publication, number.invalid());
+                if (number.invalid() && publication.violation == null) {
+                    // [exactly once] It may be a dead letter already. A valid first attempt clears no violation,
+                    // because
+                    // the client can reuse the Packet Identifier for another message.
+                    publication.violation = WAS_INVALID;
                 }
                 resume.run();
             } else {
@@ -202,16 +210,6 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
                 session.fenced();
             }
         });
-    }
-
-    /** Treats a QoS 2 publish like its first transmission, so that it is never both delivered and kept [exactly once]. */
-    private void followFirstAttempt(Publication publication, boolean invalid) {
-        if (!invalid) {
-            publication.violation = null;
-            shard.admission.admitValid(publication, session);
-        } else if (publication.violation == null) {
-            publication.violation = WAS_INVALID;
-        }
     }
 
     /** Drops all queued publishes without acknowledging them, so that none overtakes one that a bucket has fenced. */
@@ -513,6 +511,10 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
     /** Keeps an invalid message that will be acknowledged. If it does not fit, its publisher has to resend it. */
     private void storeDeadLetter(Publication publication, Violation violation) {
         DeduplicationId origin = publication.origin;
+        if (publication.refused != null && responses.keeps(publication)) {
+            publication.violation = null; // its publisher learns of the quota, and resends it
+            return;
+        }
         if (!responses.keeps(publication) || (origin == null && publication.packetId != 0)) {
             return; // the format version may have risen since its admission
         }
@@ -534,11 +536,16 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
                 origin == null ? null : origin.derive(Derivation.STORED_AS_INVALID),
                 shard.admission.deadLetterLimit(publication));
         publication.addStep();
+        // After a rejection, later messages would be delivered without an acknowledgement, and again with each resend.
+        Runnable decided = holdBack(PublishWait.CONFIRMATION);
         Lane lane = shard.lanes.lane(partition);
         lane.submit(append, true, result -> {
             publication.violation = result instanceof Result.Done ? Violation.STORED : DEAD_LETTERS_FULL;
-            awaitResendOf(publication.violation);
+            if (!(result instanceof Result.Done)) {
+                rejectSuccessors(publication, null);
+            }
             publication.confirmed(null); // [durable before ack]
+            decided.run();
         });
         BackPressureSource congested = lane.congestion();
         if (congested != null) {
@@ -611,8 +618,10 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
     /**
      * Rejects the queued messages that the publisher will resend after this rejected one. Buckets would drop those resends
      * as duplicates, so this message would follow them, and replace their retained values [MQTT-4.6.0-6].
+     *
+     * @param reason null if the dead letters are full
      */
-    private void rejectSuccessors(Publication rejected, QuotaReason reason) {
+    private void rejectSuccessors(Publication rejected, @Nullable QuotaReason reason) {
         if (rejected.message.qos() == QoS.AT_MOST_ONCE
                 || !responses.reconnectsToRetry()
                 || FOLLOWS_REJECTED.equals(awaitingResend)) {
@@ -620,8 +629,14 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
         }
         awaitingResend = FOLLOWS_REJECTED;
         queue.publications()
-                .filter(later -> later.message.qos() != QoS.AT_MOST_ONCE && later.isAccepted())
-                .forEach(later -> later.refused = reason);
+                .filter(later -> later.message.qos() != QoS.AT_MOST_ONCE)
+                .forEach(later -> {
+                    if (later.isAccepted() && reason != null) {
+                        later.refused = reason;
+                    } else if (later.isAccepted() || responses.keeps(later)) {
+                        later.violation = FOLLOWS_REJECTED;
+                    }
+                });
     }
 
     @Override

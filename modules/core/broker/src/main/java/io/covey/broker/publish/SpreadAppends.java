@@ -79,24 +79,38 @@ public final class SpreadAppends {
         for (Result.Redirected.SpreadGroup group : redirected.groups()) {
             QueueName part = QueueName.ofGroup(
                     group.filter(), group.layout().part(publication.publisher, publication.message.topic()));
-            sendToPart(publication, part, group.layout().generation());
+            sendToPart(publication, part, group.layout().generation(), false);
             learn(group);
         }
         publication.accept(redirected.others());
     }
 
-    void sendToPart(Publication publication, QueueName part, long generation) {
+    /** @param replay whether the message is a dead letter, which outlives the group that has rejected it */
+    void sendToPart(Publication publication, QueueName part, long generation, boolean replay) {
         publication.addDestination();
         publication.owner.sentTo(publication, part.partition(lanes.count()));
         // If the part is gone, the group has ended since the home accepted the message.
         lanes.lane(part).submit(append(part, generation, publication), true, queued -> {
             if (queued instanceof Result.Appended) {
                 appended(publication, part, generation, queued);
+            } else if (replay) {
+                sendHomeInstead(publication, part, generation);
             } else {
                 publication.matched--;
                 publication.confirmed(null);
             }
         });
+    }
+
+    /** Sends a dead letter to the current group with its filter, as if the earlier group had not been spread. */
+    private void sendHomeInstead(Publication publication, QueueName part, long generation) {
+        QueueName home = QueueName.ofGroup(part.name(), QueueName.HOME);
+        publication.matched--; // the group may have no member
+        lanes.lane(home)
+                .submit(
+                        append(home, generation, publication),
+                        true,
+                        result -> completed(publication, publication.fromPart(part, generation, result)));
     }
 
     private static void appended(Publication publication, QueueName part, long generation, Result result) {

@@ -102,6 +102,22 @@ public final class TenantAdmission {
         }
     }
 
+    /**
+     * Charges or rejects an invalid message that is to become a dead letter. A publisher for many tenants is not rejected,
+     * because a dead letter cannot be deferred.
+     */
+    void admitDeadLetter(Publication publication) {
+        LocalTenant tenant = tenants.of(publication.message.topic());
+        if (tenant != null && tenant.isDeleted()) {
+            publication.violation = DELETED;
+        } else if (tenant != null && Namespace.isScoped(publication.publisher)) {
+            Terms terms = new Terms(tenant);
+            publication.tenancy = terms;
+            terms.uncharged = true;
+            rejectIfFull(terms, publication);
+        }
+    }
+
     /** Rejects, defers or discards a message that the broker publishes by itself, if its tenant requires that. */
     void admit(Publication publication) {
         LocalTenant tenant = tenants.of(publication.message.topic());

@@ -28,6 +28,7 @@ import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.Auth;
 import io.covey.protocol.packet.Connect;
 import io.covey.routing.ShardAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -43,6 +44,9 @@ public final class SessionOpener {
 
     /** The timeout for opening the session. */
     public static final int MILLIS_MAX = SessionHandle.OPEN_MILLIS_MAX;
+
+    /** Further CONNECTs of one client id do not wait for a confirmation, so that the lane bounds them. */
+    private static final int SUCCESSORS_MAX = 256;
 
     private final ShardConnection client;
     private final ShardAddress self;
@@ -60,6 +64,10 @@ public final class SessionOpener {
     private @Nullable ConnectionAuthentication authentication;
 
     private Command.@Nullable OpenSession asked;
+
+    /** The later CONNECTs of the client id that wait for this one to be confirmed, or null. */
+    private @Nullable List<Runnable> successors;
+
     private long number;
     private String refusal = "";
 
@@ -298,7 +306,7 @@ public final class SessionOpener {
             loop.atEndOfTurn(() -> refuse(ReasonCode.CLIENT_IDENTIFIER_NOT_VALID));
             return;
         }
-        if (ownership.deferUntilInputEnds(request.clientId(), () -> beginIfWanted(request))) {
+        if (ownership.deferConnect(request.clientId(), () -> beginIfWanted(request))) {
             if (untilMillis == Long.MAX_VALUE) {
                 answerWithin(MILLIS_MAX);
             }
@@ -423,6 +431,9 @@ public final class SessionOpener {
         ownership.settled(client);
         take(result);
         ownership.reconsider(client.clientId());
+        if (successors != null) {
+            releaseSuccessors();
+        }
     }
 
     private void take(Result result) {
@@ -436,6 +447,7 @@ public final class SessionOpener {
             refuse(ReasonCode.NOT_AUTHORIZED); // [MQTT-3.1.4-2]
         } else if (result instanceof Result.ConnectedElsewhere occupied && connection.wantsSession()) {
             if (occupied.shard().equals(self)) {
+                ownership.confirming(client);
                 // The loop polls its sockets first, because the close may have arrived during a stall.
                 loop.atEndOfTurn(() -> loop.submit(() -> confirm(occupied.ticket())));
             } else {
@@ -465,12 +477,33 @@ public final class SessionOpener {
         if (!status.mayServe()) {
             return;
         }
+        ownership.settled(client);
         if (!connection.wantsSession()) {
             client.overtaken();
         } else if (output.isClosed() || output.isInputClosed()) {
             askInTurn(Command.OpenSession.NO_TICKET); // the client's next connection must not fence its last packets
         } else {
             askInTurn(ticket);
+        }
+        ownership.reconsider(client.clientId());
+        releaseSuccessors();
+    }
+
+    /** See {@link ShardConnection#deferUntilConfirmed}. */
+    boolean deferUntilConfirmed(Runnable successor) {
+        if (asked == null || asked.ticket() != Command.OpenSession.UNCONFIRMED) {
+            return false;
+        }
+        successors = successors == null ? new ArrayList<>(1) : successors;
+        return successors.size() < SUCCESSORS_MAX && successors.add(successor);
+    }
+
+    /** Starts the later CONNECTs again. They wait once more if this one has yet to be confirmed. */
+    private void releaseSuccessors() {
+        List<Runnable> released = successors;
+        successors = null;
+        if (released != null && status.mayServe()) {
+            released.forEach(Runnable::run);
         }
     }
 

@@ -370,6 +370,11 @@ public final class ShardConnection
     }
 
     @Override
+    public boolean deferUntilConfirmed(Runnable successor) {
+        return opening.deferUntilConfirmed(successor);
+    }
+
+    @Override
     public void kicked(long upToEpoch) {
         if (upToEpoch >= Math.max(epoch, 0) && deferUntilInputEnds(() -> kicked(upToEpoch))) {
             return;

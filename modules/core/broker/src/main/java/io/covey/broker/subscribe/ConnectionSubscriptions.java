@@ -46,8 +46,8 @@ public final class ConnectionSubscriptions {
     /** Null unless live messages wait for retained ones. */
     private @Nullable HeldLiveMessages held;
 
-    /** The first of a list. It outlives the SUBSCRIBEs, because nothing bounds how late a will is repeated. */
-    private @Nullable ReadVersion readVersions;
+    /** Null until a read. It outlives the SUBSCRIBEs, because nothing bounds how late a will is repeated. */
+    private @Nullable ReadVersions readVersions;
 
     /** The time of the last UNSUBSCRIBE that may have left messages waiting for this client. */
     private long unsubscribedMillis = Long.MIN_VALUE;
@@ -334,25 +334,17 @@ public final class ConnectionSubscriptions {
     /** Records the version at which a new subscription has read a partition. */
     void read(ReadVersion read) {
         if (table.subscription(connection, read.filter) != null) {
-            read.next = readVersions;
-            readVersions = read;
+            readVersions = readVersions == null ? new ReadVersions() : readVersions;
+            readVersions.add(read);
             connection.memory().addSubscriptions(ReadVersion.BYTES);
         }
     }
 
     private void forgetReadVersions(List<String> filters) {
-        Set<String> removed = readVersions == null ? Set.of() : new HashSet<>(filters);
-        ReadVersion each = readVersions;
-        readVersions = null;
-        while (each != null) {
-            ReadVersion next = each.next;
-            if (removed.contains(each.filter)) {
-                connection.memory().addSubscriptions(-ReadVersion.BYTES);
-            } else {
-                each.next = readVersions;
-                readVersions = each;
+        if (readVersions != null) {
+            for (String filter : filters) {
+                connection.memory().addSubscriptions(-ReadVersion.BYTES * readVersions.remove(filter));
             }
-            each = next;
         }
     }
 
@@ -361,21 +353,8 @@ public final class ConnectionSubscriptions {
      * will would then make a reconnected device look offline [message ordering].
      */
     public boolean hasReadPast(Message will, long version) {
-        if (readVersions == null) {
-            return false;
-        }
-        int partition = factory.partitionOfTopic(will.topic());
-        Set<String> past = new HashSet<>(0);
-        for (ReadVersion each = readVersions; each != null; each = each.next) {
-            if (each.follows(will, partition, version)) {
-                past.add(each.filter);
-            }
-        }
-        return !past.isEmpty()
-                && list().stream()
-                        .map(Subscription::filter)
-                        .filter(filter -> !TopicFilters.isShared(filter) && TopicFilters.matches(filter, will.topic()))
-                        .allMatch(past::contains);
+        return readVersions != null
+                && readVersions.allFollow(will, factory.partitionOfTopic(will.topic()), version, this::list);
     }
 
     /** Returns whether the client has already received this retained message. */

@@ -5,17 +5,17 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The version of one partition's retained store that a new subscription has read. Instances form a linked list, because
- * most devices have at most one. Confined to the shard's event loop.
+ * The version of one partition's retained store that a new subscription has read. Those of one filter form a linked
+ * list. Confined to the shard's event loop.
  */
 @NullMarked
 final class ReadVersion {
-    static final int BYTES = 40;
+    static final int BYTES = 80;
 
     final String filter;
     private final int partition;
     private final long version;
-    private final long subscribedMillis;
+    final long subscribedMillis;
 
     @Nullable
     ReadVersion next;

@@ -32,4 +32,10 @@ public interface Contender extends SessionHandle {
      * processed [per-client ordering]. Otherwise returns false.
      */
     boolean deferUntilInputEnds(Runnable takeover);
+
+    /**
+     * Defers a later CONNECT while the bucket may still ask this one for a confirmation, which must not follow the later
+     * one in the lane [per-client ordering]. Otherwise returns false.
+     */
+    boolean deferUntilConfirmed(Runnable successor);
 }

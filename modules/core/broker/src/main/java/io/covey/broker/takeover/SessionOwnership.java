@@ -41,18 +41,21 @@ public final class SessionOwnership<C extends Contender> {
         this.requests = new TakeoverRequests(clock, link, registry, takeovers);
     }
 
-    /** Calls {@link Contender#deferUntilInputEnds} on this shard's connections of a client id, until one defers. */
-    public boolean deferUntilInputEnds(String clientId, Runnable takeover) {
-        C current = registry.current(clientId);
-        if (current != null && current.deferUntilInputEnds(takeover)) {
-            return true;
-        }
+    /** Defers a CONNECT if one of this shard's connections of its client id must come first. Otherwise returns false. */
+    public boolean deferConnect(String clientId, Runnable takeover) {
         for (C connection : registry.unsettled(clientId)) {
-            if (!connection.isEnding() && connection.deferUntilInputEnds(takeover)) {
+            if (!connection.isEnding()
+                    && (connection.deferUntilConfirmed(takeover) || connection.deferUntilInputEnds(takeover))) {
                 return true;
             }
         }
-        return false;
+        C current = registry.current(clientId);
+        return current != null && current.deferUntilInputEnds(takeover);
+    }
+
+    /** Keeps a connection unsettled until it confirms its CONNECT, so that {@link #deferConnect} finds it. */
+    public void confirming(C connection) {
+        registry.unsettled(connection);
     }
 
     /** Records that a connection requests its session. Returns its position among all such requests, from 1. */

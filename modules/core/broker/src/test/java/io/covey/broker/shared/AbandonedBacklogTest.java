@@ -31,11 +31,11 @@ class AbandonedBacklogTest implements DeadLetterBudget {
     private static final String QUEUE = GroupDeclaration.backlogQueue(FILTER);
 
     private GroupFixture groups = new GroupFixture(0);
-    private long limit = Long.MAX_VALUE;
+    private boolean keeps = true;
 
     @Override
-    public long limitForBacklog(String filter) {
-        return limit;
+    public boolean keepsBacklog(String filter, long publishedAtMillis) {
+        return keeps;
     }
 
     private TestClient worker(String id, int expirySeconds, QoS qos) {
@@ -128,7 +128,7 @@ class AbandonedBacklogTest implements DeadLetterBudget {
     @ValueSource(ints = {14, 15})
     void theBacklogIsDroppedAndReportedDuringAnUpgradeAndAtTheLimit(int format) {
         groups = new GroupFixture(new TestCluster().atFormat(format), 0);
-        limit = format == 14 ? Long.MAX_VALUE : 0;
+        keeps = format == 14;
         hungWorker(20, 0).breakConnection();
         groups.passSeconds(2);
 

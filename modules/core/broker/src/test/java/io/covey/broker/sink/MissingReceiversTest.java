@@ -10,6 +10,7 @@ import io.covey.broker.tenant.Remainder;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.Partitions;
+import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.protocol.Identity;
@@ -86,5 +87,18 @@ class MissingReceiversTest implements SinkPort.RepublishCallback {
                         new Remainder.InBucket(Partitions.ofClient("full", TestCluster.PARTITIONS), List.of()));
         assertThat(online.payloads()).containsExactly("first", "second");
         assertThat(back.payloads()).containsExactly("first", "second");
+    }
+
+    @Test
+    void aReplayForThePartOfAnEarlierGroupGoesToTheCurrentGroup() {
+        TestClient member = node.client().connect("member", false, 3_600);
+        member.subscribe("$share/g/t", QoS.AT_LEAST_ONCE);
+        cluster.time.pass(100);
+        Remainder.InPart gone = new Remainder.InPart(QueueName.ofGroup("$share/g/t", 1), 1);
+
+        publish("job", new Remainder(TestCluster.PARTITIONS, List.of(), List.of(gone)));
+
+        assertThat(outcomes).containsExactly("published");
+        assertThat(member.payloads()).containsExactly("job");
     }
 }

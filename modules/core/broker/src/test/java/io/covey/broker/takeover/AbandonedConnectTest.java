@@ -18,6 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** [per-client ordering] A CONNECT that a stalled node applies late does not undo the client's later connection. */
 @NullMarked
@@ -111,6 +112,26 @@ class AbandonedConnectTest {
         resume();
 
         assertThat(backend.payloads()).containsExactly("sent");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aClosedConnectDoesNotBeatTheNextOneOnItsShard(boolean cleanStart) {
+        backend.subscribe("state", QoS.AT_LEAST_ONCE);
+        stallAt(1);
+        TestClient first = stalled.client().connect("device", true, 600);
+        first.publish("state", "sent", QoS.AT_MOST_ONCE);
+        first.disconnect();
+        first.breakConnection();
+        TestClient second = stalled.client().connect("device", cleanStart, 600);
+        TestClient third = stalled.client().connect("device", cleanStart, 600);
+
+        resume();
+
+        assertThat(backend.payloads()).containsExactly("sent");
+        assertThat(second.closed).isTrue();
+        assertThat(third.all(ConnAck.class)).extracting(ConnAck::sessionPresent).containsExactly(!cleanStart);
+        assertThat(third.closed).isFalse();
     }
 
     @Test

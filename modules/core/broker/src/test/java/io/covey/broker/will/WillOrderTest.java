@@ -188,6 +188,8 @@ class WillOrderTest {
 
     @Test
     void aConnectionThatIsTakenOverInTheSameBatchDoesNotWaitForItsOwnWill() {
+        node.client().connect(DEVICE, true, 600).disconnect(); // the second CONNECT joins the confirmation of the first
+        pass(20);
         TestClient second = node.client();
 
         cluster.time.turn(() -> {

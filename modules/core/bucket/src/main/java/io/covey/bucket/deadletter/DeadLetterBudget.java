@@ -14,8 +14,8 @@ public interface DeadLetterBudget {
         return Long.MAX_VALUE;
     }
 
-    /** Returns the limit for the backlog of a group whose last member has left, or 0 to drop it. */
-    default long limitForBacklog(String filter) {
-        return 0;
+    /** Returns whether a message of a group whose last member has left becomes a dead letter, or is dropped. */
+    default boolean keepsBacklog(String filter, long publishedAtMillis) {
+        return false;
     }
 }

@@ -23,6 +23,7 @@ import io.covey.bucket.session.SessionTable;
 import io.covey.bucket.tenant.DeferralPath;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
+import io.covey.protocol.topic.Namespace;
 import io.covey.routing.ShardAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +40,8 @@ public final class SinkQueues {
     /** The Session Expiry Interval with which a worker opens a queue. */
     public static final long EXPIRY_SECONDS = SessionState.EXPIRY_NEVER_SECONDS;
 
-    private static final int BACKLOG_QUEUES_MAX = 256;
+    private static final int TENANT_BACKLOG_QUEUES_MAX = 256;
+    private static final int BACKLOG_QUEUES_MAX = 4_096;
     private static final int[] NO_IDS = {};
 
     private final MemoryAccount memoryAccount;
@@ -184,15 +186,24 @@ public final class SinkQueues {
         if (effect.bytesMax() == 0 || sessions.find(effect.queue()) != null) {
             return effect.bytesMax() > 0;
         }
+        String tenant = Namespace.tenantOf(effect.from().name());
         int queues = 0;
+        int ofTenant = 0;
         for (SessionState session : List.copyOf(sessions.reserved())) {
             if (GroupDeclaration.isBacklogQueue(session.clientId()) && isInUse(session.clientId())) {
                 queues++;
+                String filter = GroupDeclaration.groupOfDeadLetters(session.clientId());
+                ofTenant += filter != null && Namespace.tenantOf(filter).equals(tenant) ? 1 : 0;
             } else if (GroupDeclaration.isBacklogQueue(session.clientId())) {
                 sessions.deleteOffline(session, nowMillis);
             }
         }
-        return queues < BACKLOG_QUEUES_MAX;
+        return admitsBacklogQueue(ofTenant, queues);
+    }
+
+    /** Returns whether a partition with this many queues of backlogs creates another one for a tenant. */
+    public static boolean admitsBacklogQueue(int ofTenant, int all) {
+        return ofTenant < TENANT_BACKLOG_QUEUES_MAX && all < BACKLOG_QUEUES_MAX;
     }
 
     /** Stores a letter of a bridge or a validation, with the current time. */

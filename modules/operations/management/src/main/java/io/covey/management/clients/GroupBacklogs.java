@@ -19,8 +19,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Counts the messages of the undeclared groups that lose all their members in one request, because a group's backlog is
- * deleted with its last member. Confined to the management event loop.
+ * Counts the messages of the undeclared groups that lose all their members in one request, because a group's backlog
+ * becomes dead letters when its last member leaves. Confined to the management event loop.
  */
 final class GroupBacklogs {
 

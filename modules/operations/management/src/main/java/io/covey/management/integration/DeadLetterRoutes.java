@@ -35,7 +35,10 @@ import io.covey.management.http.Routes;
 import io.covey.management.messages.PayloadText;
 import io.covey.management.query.ClusterTime;
 import io.covey.management.query.RunningBroker;
+import io.covey.protocol.Message;
 import io.covey.protocol.topic.Namespace;
+import io.covey.sink.SinkLetters;
+import io.covey.source.SourceLetters;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
@@ -44,7 +47,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -89,7 +91,9 @@ public final class DeadLetterRoutes implements Routes {
     }
 
     private void mount(ApiRouter api, DeadLetterEndpoints endpoints, Function<String, DeadLetterQueueId> id) {
-        api.on(endpoints.list(), (query, reply) -> list(id.apply(query.name()), query, reply))
+        api.on(
+                        endpoints.list(),
+                        (query, reply) -> withQueue(id.apply(query.name()), reply, queue -> list(queue, query, reply)))
                 .on(endpoints.replay(), (request, reply) -> replay(id.apply(request.name()), request, reply))
                 .on(endpoints.purge(), (request, reply) -> purge(id.apply(request.name()), request, reply));
     }
@@ -103,22 +107,46 @@ public final class DeadLetterRoutes implements Routes {
         return id;
     }
 
-    private DeadLetterQueue queue(DeadLetterQueueId id) {
-        DeadLetterQueue queue =
-                switch (id.owner()) {
-                    case SINKS -> sinks.apply(id.name());
-                    case SOURCES -> sources.apply(id.name());
-                    case GROUPS -> groups.deadLetters(id.name());
-                    case INVALID, BACKLOGS -> groups.deadLetters.of(id);
-                    case BRIDGES -> bridges.get().contains(id.name()) ? groups.deadLetters.of(id) : null;
-                };
-        if (queue == null) {
-            String owner = id.owner().name().toLowerCase(Locale.ROOT);
-            throw new ApiException(
-                    NOT_FOUND,
-                    "this node has no " + owner.substring(0, owner.length() - 1) + " named '" + id.name() + "'");
+    private @Nullable DeadLetterQueue configured(DeadLetterQueueId id) {
+        return switch (id.owner()) {
+            case SINKS -> sinks.apply(id.name());
+            case SOURCES -> sources.apply(id.name());
+            case GROUPS -> groups.deadLetters(id.name());
+            case INVALID, BACKLOGS -> groups.deadLetters.of(id);
+            case BRIDGES -> bridges.get().contains(id.name()) ? groups.deadLetters.of(id) : null;
+        };
+    }
+
+    private static ApiException notConfigured(DeadLetterQueueId id) {
+        String owner = id.owner().label();
+        return new ApiException(
+                NOT_FOUND, "this node has no " + owner.substring(0, owner.length() - 1) + " named '" + id.name() + "'");
+    }
+
+    /** Runs an action on a queue that is configured, or in which a removed sink, source or bridge has left letters. */
+    private void withQueue(DeadLetterQueueId id, Reply<?> reply, Consumer<DeadLetterQueue> action) {
+        DeadLetterQueue queue = configured(id);
+        if (queue != null) {
+            action.accept(queue);
+            return;
         }
-        return queue;
+        DeadLetterQueue left =
+                switch (id.owner()) {
+                    case SINKS -> withoutReplay(id, SinkLetters::ofSink);
+                    case SOURCES -> withoutReplay(id, SourceLetters::describe);
+                    case GROUPS, INVALID, BACKLOGS, BRIDGES -> groups.deadLetters.of(id);
+                };
+        await(reply, left.count(), letters -> {
+            if (letters == 0) {
+                throw notConfigured(id);
+            }
+            action.accept(left);
+        });
+    }
+
+    private DeadLetterQueue withoutReplay(DeadLetterQueueId id, Function<Message, DeadLetter> decoder) {
+        return new DeadLetterQueue(
+                id, broker::serving, decoder, (node, max) -> CompletableFuture.failedFuture(notConfigured(id)));
     }
 
     private void listQueues(Reply<DeadLetterQueueList> reply) {
@@ -162,8 +190,8 @@ public final class DeadLetterRoutes implements Routes {
                 .toString();
     }
 
-    private void list(DeadLetterQueueId id, DeadLetterQuery query, Reply<DeadLetterList> reply) {
-        await(reply, queue(id).list(query.limit()), letters -> {
+    private void list(DeadLetterQueue queue, DeadLetterQuery query, Reply<DeadLetterList> reply) {
+        await(reply, queue.list(query.limit()), letters -> {
             long now = broker.operatorLoop().clusterMillis();
             reply.send(new DeadLetterList(
                     letters.oldest().stream()
@@ -201,7 +229,11 @@ public final class DeadLetterRoutes implements Routes {
 
     private void replay(DeadLetterQueueId id, ReplayRequest request, Reply<Replayed> reply) {
         long limit = Objects.requireNonNullElse(request.limit(), Long.MAX_VALUE);
-        await(reply, queue(id).replay(limit), result -> {
+        DeadLetterQueue queue = configured(id);
+        if (queue == null) {
+            throw notConfigured(id);
+        }
+        await(reply, queue.replay(limit), result -> {
             String error = result.error();
             Replayed counts = new Replayed(
                     result.replayed(), result.failed(), result.filtered(), result.expired(), result.remaining());
@@ -229,7 +261,11 @@ public final class DeadLetterRoutes implements Routes {
         if (request.limit() != null && !request.confirmation().equals(Confirmation.NONE)) {
             throw new ApiException(BAD_REQUEST, "limit cannot be combined with dryRun or confirm");
         }
-        DeadLetterQueue queue = queue(id);
+        withQueue(id, reply, queue -> purge(id, queue, request, reply));
+    }
+
+    private void purge(DeadLetterQueueId id, DeadLetterQueue queue, PurgeRequest request, Reply<Purged> reply) {
+        String tenant = request.tenant();
         Removal removal = new Removal(
                 reply,
                 request.confirmation(),

@@ -158,7 +158,7 @@ final class GroupDeletions {
                         + " declare it again, or repeat the deletion");
     }
 
-    /** Also counts the messages of a group with members, because they are deleted when the last member leaves. */
+    /** Also counts the messages of a group with members, because they become dead letters when the last one leaves. */
     private static void count(Contents contents, Counts counts) {
         counts.add(Effect.GROUPS, 1);
         counts.add(Effect.MESSAGES, contents.messages());

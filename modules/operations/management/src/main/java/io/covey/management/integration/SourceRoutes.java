@@ -39,7 +39,6 @@ public final class SourceRoutes implements Routes, FindingSource {
     private static final int NOT_FOUND = 404;
     private static final int CONFLICT = 409;
 
-    private final RunningBroker broker;
     private final ClusterRpc clusterRpc;
     private final ExpectedNodes roster;
     private final Sources sources;
@@ -52,12 +51,8 @@ public final class SourceRoutes implements Routes, FindingSource {
 
     /** @param settings applies pause and resume; null if this node's settings cannot change at runtime */
     public SourceRoutes(
-            RunningBroker broker,
-            ClusterRpc clusterRpc,
-            ExpectedNodes roster,
-            Sources sources,
-            @Nullable OverrideRoutes settings) {
-        this.broker = broker;
+            ClusterRpc clusterRpc, ExpectedNodes roster, Sources sources, @Nullable OverrideRoutes settings) {
+
         this.clusterRpc = clusterRpc;
         this.roster = roster;
         this.sources = sources;

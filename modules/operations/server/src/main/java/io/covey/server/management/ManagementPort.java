@@ -401,7 +401,7 @@ public final class ManagementPort {
         all.add(new TenantRoutes(
                 node, this::effectiveConfiguration, overrides, new TenantAccounts(requests, administration.chain())));
         all.add(new SinkRoutes(node, rpc, roster, sinks, overrides));
-        all.add(new SourceRoutes(node, rpc, roster, sources, overrides));
+        all.add(new SourceRoutes(rpc, roster, sources, overrides));
         connectVerdict(status, all, reports);
         return all;
     }

@@ -57,8 +57,8 @@ public final class SimulatedBacklog implements SimulatedFeature, DeadLetterBudge
     }
 
     @Override
-    public long limitForBacklog(String filter) {
-        return filter.equals(FILTER) ? Long.MAX_VALUE : 0;
+    public boolean keepsBacklog(String filter, long publishedAtMillis) {
+        return filter.equals(FILTER);
     }
 
     @Override
