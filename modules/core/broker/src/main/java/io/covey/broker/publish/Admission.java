@@ -98,13 +98,9 @@ public final class Admission {
         Publication publication = prepare(
                 new Publication(source, owner, message, connection.clientId(), token, packetId, delaySeconds),
                 connection);
-        return publication.violation == null ? admitValid(publication, connection) : publication;
-    }
-
-    /** Completes the admission of a connection's publish that has no violation. */
-    private Publication admitValid(Publication publication, SessionHandle connection) {
-        MessageSource source = publication.source;
-        Message message = publication.message;
+        if (publication.violation != null) {
+            return publication;
+        }
         connection.events().publishReceived(publication.publisher, message);
         Tracer tracer = connection.tracer();
         if (tracer != null) {
@@ -120,7 +116,7 @@ public final class Admission {
             // The connections of the REST API and of the self-test report nothing themselves.
             (source.isApi() ? events : connection.events()).admitted(source, publication.publisher, message);
         }
-        if (source == MessageSource.REST && publication.packetId == 0 && publication.isAccepted()) {
+        if (source == MessageSource.REST && packetId == 0 && publication.isAccepted()) {
             features.receipts().deduplicate(publication);
         }
         capacity.attach(publication);
