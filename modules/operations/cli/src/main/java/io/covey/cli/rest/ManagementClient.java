@@ -1,6 +1,5 @@
 package io.covey.cli.rest;
 
-import io.covey.api.ErrorResponse;
 import io.covey.api.TokensApi;
 import io.covey.api.binding.ApiJson;
 import io.covey.api.binding.Endpoint;
@@ -183,7 +182,7 @@ public final class ManagementClient {
     private JsonObject read(int status, String path, String text) {
         JsonObject body = new JsonObject(text);
         if (status > ACCEPTED) {
-            String error = ApiJson.read(body, ErrorResponse.class).error();
+            String error = body.getString("error", ""); // the other fields of an error differ between routes
             String cause = error.isEmpty() ? "status " + status : error;
             throw errors.rejected(status, path, status == UNAUTHORIZED ? credentials.explain(cause) : cause);
         }

@@ -51,7 +51,7 @@ class SinksCommandTest {
 
     @Test
     void aLaterFailureFailsTheCommand() throws IOException {
-        assertThat(replay(SLICE, "{\"replayed\": 1, \"remaining\": 6, \"error\": \"a quota\"}"))
+        assertThat(replay(SLICE, "{\"replayed\": 1, \"failed\": 0, \"remaining\": 6, \"error\": \"a quota\"}"))
                 .isEqualTo(2);
         assertThat(errors.toString()).contains("a quota");
     }
