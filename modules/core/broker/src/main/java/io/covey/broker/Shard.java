@@ -363,7 +363,7 @@ final class Shard implements ShardLifecycle {
                 will.isEmpty() ? delayedPublisher.awaitingUser(clientId) : will,
                 publishes,
                 readers,
-                queueGuard.explain(clientId));
+                queueGuard.explain(clientId, topic));
     }
 
     String deliveringPublisher() {

@@ -540,7 +540,7 @@ public enum Metric {
             Kind.COUNTER,
             "mqtt_publishes_refused_total",
             "rejected publishes; MQTT 5 publishers get a reason code, MQTT 3 publishers get no" + " acknowledgement",
-            "`share_full`, `queue_full`: `covey status` names the queue. `storage_full`: free disk space."
+            "`backlog_full`, `queue_full`: `covey status` names the queue. `storage_full`: free disk space."
                     + " `bucket_full`, `node_full`: subscribers are offline or too"
                     + " slow. `publish_rate`: a client exceeds the `mqtt.client.*` rate limits, with `too-fast: refuse`.",
             "reason"),

@@ -52,8 +52,8 @@ class StorageMetricsTest {
                         5,
                         List.of(),
                         List.of(
-                                new BlockForecast(new QueueName("a", false), 1, List.of(), "", -1),
-                                new BlockForecast(new QueueName("b", false), 1, List.of(), "", 12)),
+                                new BlockForecast(new QueueName("a", false), 1, List.of(), 0, "", -1),
+                                new BlockForecast(new QueueName("b", false), 1, List.of(), 0, "", 12)),
                         new SpillUsage.Copy(6, 99, 7, 8)),
                 () -> 9);
 

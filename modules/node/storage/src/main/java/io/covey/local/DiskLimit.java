@@ -121,6 +121,11 @@ final class DiskLimit {
         return Math.max(0, space.spareBytes() + queueFileBytes) / FILE_PERCENT * 100;
     }
 
+    /** Like {@link #volumeBytes()}, but at least the stored messages and those that fit in the free space. */
+    long volumeBytes(long storedBytes) {
+        return Math.max(volumeBytes(), storedBytes + space.spareBytes() / FILE_PERCENT * 100);
+    }
+
     /** Returns the free space that copies of a missing node's backlog must leave for new messages. */
     long failoverHeadroomBytes() {
         return Math.min(automatic, nominalBytesMax()) / FAILOVER_HEADROOM_DIVISOR;

@@ -95,7 +95,7 @@ final class QueueSpaces {
                             VOLUME,
                             select(partition -> partitions.get(partition).isPresent()),
                             liveBytes(),
-                            Math.max(1, disk.volumeBytes()),
+                            Math.max(1, disk.volumeBytes(liveBytes())),
                             VOLUME_RESERVE_DIVISOR));
         }
         List<SpaceUse> spaces = new ArrayList<>();

@@ -141,7 +141,7 @@ final class ShortageMonitor {
         log(listed);
     }
 
-    /** Returns the queues that are above their share, or else those that would be first. */
+    /** Returns the queues that are above their share, or else those that would be first. One stands for a fleet. */
     private List<BlockForecast> largestOf(SpaceUse space) {
         SizeCensus census = scanner.censusOf(space.partitions());
         List<QueueSize> largest = census.largest();
@@ -149,9 +149,12 @@ final class ShortageMonitor {
         List<BlockForecast> found = new ArrayList<>();
         for (QueueSize size : largest) {
             boolean blocks = shortage != null && shortage.blocks(size, 1);
-            if (blocks || size.bytes() >= largest.get(0).bytes() / 2) {
+            long similar = census.countSimilar(size);
+            boolean repeats = similar > 0 && found.stream().anyMatch(each -> each.similar() > 0);
+            if (!repeats && (blocks || size.bytes() >= largest.get(0).bytes() / 2)) {
+                long seconds = shortage != null ? BlockForecast.NOT_GROWING : secondsUntilShort(space);
                 found.add(new BlockForecast(
-                        size.queue(), size.bytes(), List.of(), space.limit(), blocks ? 0 : secondsUntilShort(space)));
+                        size.queue(), size.bytes(), List.of(), similar, space.limit(), blocks ? 0 : seconds));
             }
         }
         return found;
@@ -180,7 +183,7 @@ final class ShortageMonitor {
             full.set(partition, fill.ratio() * 100 >= NEAR_PERCENT);
             long seconds = fill.ratio() >= FULL_RATIO ? 0 : secondsUntil(rate, fill.limit());
             if (isAtRisk(fill.used(), fill.limit(), seconds)) {
-                found.add(new BlockForecast(fill.queue(), fill.bytes(), List.of(), limit, seconds));
+                found.add(new BlockForecast(fill.queue(), fill.bytes(), List.of(), 0, limit, seconds));
             }
         }
         queueRates = rates;
@@ -199,7 +202,12 @@ final class ShortageMonitor {
                                 .limit(FILTERS_MAX)
                                 .toList());
         return new BlockForecast(
-                queue, forecast.bytes(), filters == null ? List.of() : filters, forecast.limit(), forecast.seconds());
+                queue,
+                forecast.bytes(),
+                filters == null ? List.of() : filters,
+                forecast.similar(),
+                forecast.limit(),
+                forecast.seconds());
     }
 
     private void log(List<BlockForecast> listed) {
@@ -211,7 +219,7 @@ final class ShortageMonitor {
             return;
         }
         BlockForecast first = listed.get(0);
-        if (warning.tryAcquire(System.nanoTime()) || (first.blocks() && !loggedBlock)) {
+        if (first.seconds() >= 0 && (warning.tryAcquire(System.nanoTime()) || (first.blocks() && !loggedBlock))) {
             LOG.warn(
                     "{}; queue='{}' bytes={} limit='{}' secondsUntilBlocked={}. Let it drain, add capacity, or delete it with"
                             + " the command that `covey status` shows",
@@ -221,7 +229,7 @@ final class ShortageMonitor {
                     first.queue().printable(),
                     first.bytes(),
                     first.limit(),
-                    first.seconds() < 0 ? "never" : first.seconds());
+                    first.seconds());
             loggedBlock |= first.blocks();
         }
     }

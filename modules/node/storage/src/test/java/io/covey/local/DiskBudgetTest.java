@@ -46,6 +46,14 @@ class DiskBudgetTest {
     }
 
     @Test
+    void compactFilesLeaveTheFreeSpaceOfTheVolumeToNewMessages() {
+        DiskLimit limit = new DiskLimit(0, space(12_000, 1_800), 6_000);
+
+        assertThat(limit.volumeBytes(6_000)).as("without garbage").isEqualTo(7_000);
+        assertThat(limit.volumeBytes(3_000)).as("half of it garbage").isEqualTo(6_000);
+    }
+
+    @Test
     void theDefaultGrowsWithTheVolumeAndOtherFilesDoNotLowerIt() {
         DiskLimit limit = new DiskLimit(0, space(10_000, 10_000), 0);
         limit.measured(space(20_000, 20_000), 0);

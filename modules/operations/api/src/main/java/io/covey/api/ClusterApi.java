@@ -318,12 +318,16 @@ public final class ClusterApi {
                     String kind,
             @Doc("its waiting messages on this node") long bytes,
             @Doc("up to five of the Topic Filters whose publishes it blocks") List<String> filters,
+            @Doc("if it stands for many sessions with a queue of about this size: their number. Otherwise 0")
+                    long similar,
             @Doc("the limit that it reaches first, in English") String limit,
             @Doc("at the recent rate of growth; 0 if it blocks now; omitted if the queues are not growing")
                     @OmitIfNull
                     @Nullable
                     Long secondsUntilBlocked,
-            @Doc("the command that deletes it; empty for a group that is not declared") String deleteCommand) {}
+            @Doc(
+                            "the command that deletes it, or previews the deletion of many; empty for a group that is not declared")
+                    String deleteCommand) {}
 
     /** The request of {@link #REMOVE_NODE}. */
     public record RemoveNodeRequest(

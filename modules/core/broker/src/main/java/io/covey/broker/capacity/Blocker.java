@@ -11,7 +11,7 @@ import io.covey.protocol.topic.Namespace;
  */
 record Blocker(QueueName queue, String limit) {
     QuotaReason reason() {
-        return limit.isEmpty() ? QuotaReason.QUEUE : QuotaReason.SHARE;
+        return limit.isEmpty() ? QuotaReason.QUEUE : QuotaReason.BACKLOG;
     }
 
     /** Describes the cause. A client of a tenant learns only the names within that tenant [tenant isolation]. */

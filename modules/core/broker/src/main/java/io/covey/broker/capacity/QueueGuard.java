@@ -67,7 +67,11 @@ public final class QueueGuard implements PublishFeatures.Capacity {
 
     private record Query(int partition, SpaceCommand command) {}
 
-    private record Rejection(String topic, Blocker blocker, long atMillis) {}
+    private record Rejection(String topic, Blocker blocker, long atMillis) {
+        boolean concerns(String subscriber, String askedTopic) {
+            return askedTopic.isEmpty() ? blocker.queue().name().equals(subscriber) : topic.equals(askedTopic);
+        }
+    }
 
     private static final class Measurement {
         final List<Runnable> waiting = new ArrayList<>(1);
@@ -137,14 +141,21 @@ public final class QueueGuard implements PublishFeatures.Capacity {
         }
     }
 
-    /** Describes the latest rejection of a client's publishes within the last minutes, or returns the empty string. */
-    public String explain(String clientId) {
-        Rejection last = rejections.get(clientId);
-        if (last == null || loop.monotonicMillis() - last.atMillis > EXPLAINED_MILLIS) {
-            return "";
-        }
-        String topic = Namespace.isScoped(clientId) ? Namespace.local(last.topic) : last.topic;
-        return "'" + topic + "', because " + last.blocker.describeTo(clientId);
+    /**
+     * Describes the latest rejection of the last minutes that concerns this topic or client, or returns the empty string.
+     *
+     * @param clientId a publisher, or the owner of the blocking queue
+     */
+    public String explain(String clientId, String topic) {
+        return rejections.entrySet().stream()
+                .filter(each ->
+                        each.getKey().equals(clientId) || each.getValue().concerns(clientId, topic))
+                .map(Map.Entry::getValue)
+                .filter(each -> loop.monotonicMillis() - each.atMillis <= EXPLAINED_MILLIS)
+                .reduce((earlier, later) -> later)
+                .map(last -> "'" + (Namespace.isScoped(clientId) ? Namespace.local(last.topic) : last.topic)
+                        + "', because " + last.blocker.describeTo(clientId))
+                .orElse("");
     }
 
     private List<Query> queriesFor(Publication publication) {

@@ -184,7 +184,7 @@ public final class EventPublisher extends InternalPublisher {
 
     @Override
     public void skipped(Publication publication) {
-        reportDrop(publication, QuotaReason.SHARE);
+        reportDrop(publication, QuotaReason.BACKLOG);
     }
 
     @Override

@@ -142,7 +142,7 @@ final class PublishResponses {
 
     /** Returns whether no receiver can have a rejected message. Its number would exempt the resend from the fair shares. */
     private static boolean isUnsent(Publication publication) {
-        return publication.refused == QuotaReason.SHARE && publication.origin != null && !publication.resent;
+        return publication.refused == QuotaReason.BACKLOG && publication.origin != null && !publication.resent;
     }
 
     private boolean reachesSender(ReasonCode rejection) {

@@ -67,6 +67,13 @@ class QueueGuardTest {
         runShort();
     }
 
+    private List<String> explain(String clientId, String topic) {
+        List<String> explained = new ArrayList<>();
+        other.node.findWaits(clientId, topic, waits -> explained.add(waits.blocked()));
+        pass(10);
+        return explained.stream().filter(each -> !each.isEmpty()).toList();
+    }
+
     private List<String> resume(String clientId) {
         TestClient client = other.client().connect(clientId, false, 3_600);
         pass(200);
@@ -114,6 +121,9 @@ class QueueGuardTest {
         String cause = "the queue of the client 'abandoned' is above its fair share of storage.max-size";
         assertThat(reasonOf(publisher)).isEqualTo(cause);
         assertThat(explained).contains("'a', because " + cause);
+        assertThat(explain("abandoned", "")).containsExactly("'a', because " + cause);
+        assertThat(explain("another subscriber", "a")).containsExactly("'a', because " + cause);
+        assertThat(explain("another subscriber", "b")).isEmpty();
 
         resume("abandoned");
         publisher.publish("a", "accepted", QoS.AT_LEAST_ONCE);

@@ -130,7 +130,7 @@ public record DropReport(String receiver, Cause cause, long limit, String topic,
         /** Returns the cause for a message that a quota has rejected, and whose publisher cannot be notified. */
         public static Cause of(QuotaReason quota) {
             return switch (quota) {
-                case QUEUE, SHARE, SESSIONS, RECEIPTS -> REJECTED_BY_QUEUE;
+                case QUEUE, BACKLOG, SESSIONS, RECEIPTS -> REJECTED_BY_QUEUE;
                 case BUCKET, QOS2 -> REJECTED_BY_BUCKET;
                 case NODE -> REJECTED_BY_NODE;
                 case TENANT -> REJECTED_BY_TENANT;

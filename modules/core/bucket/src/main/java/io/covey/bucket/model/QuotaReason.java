@@ -32,7 +32,7 @@ public enum QuotaReason {
     /** The message needs a delivery receipt, and too many earlier ones wait for their consumers. */
     RECEIPTS,
     /** A matching queue is above its fair share of a nearly full disk or memory. No bucket returns this reason. */
-    SHARE,
+    BACKLOG,
     /** The publisher has left a QoS 2 flow unfinished, and a nearly full table holds many of its later ones. */
     QOS2;
 

@@ -81,6 +81,15 @@ public final class SizeCensus {
                 .toList();
     }
 
+    /** Returns how many sessions have at least half of this queue's size, or 0 if {@link #largest} names them all. */
+    public long countSimilar(QueueSize size) {
+        long count = sessions.entrySet().stream()
+                .filter(bin -> bin.getKey().bytes >= size.bytes() / 2)
+                .mapToLong(Map.Entry::getValue)
+                .sum();
+        return size.isDistributed() || count <= LARGEST_MAX ? 0 : count;
+    }
+
     /** Divides a limit first among the tenants, and then among the queues of each. Those without a tenant count as one. */
     public Shortage divide(SpaceUse space) {
         Map<Bin, Long> bins = new HashMap<>(sessions);

@@ -41,6 +41,17 @@ class SizeCensusTest {
     }
 
     @Test
+    void countsTheQueuesOfAFleetButNotAFewLargeOnes() {
+        QueueSize abandoned = add("abandoned", Activity.IDLE, LIMIT / 2);
+        IntStream.range(0, 200).forEach(i -> add("device" + i, Activity.IDLE, LIMIT / 1_000 + i));
+        SizeCensus census = new SizeCensus();
+        queues.forEach(census::add);
+
+        assertThat(census.countSimilar(abandoned)).isZero();
+        assertThat(census.countSimilar(queues.get(200))).isEqualTo(201);
+    }
+
+    @Test
     void oneAbandonedQueueBlocksOnlyItself() {
         QueueSize abandoned = add("abandoned", Activity.IDLE, LIMIT / 100 * 70);
         QueueSize other = add("other", Activity.IDLE, LIMIT / 100 * 7);

@@ -10,7 +10,8 @@ public record HealthFinding(
         @OneOf({"critical", "warning"}) String severity,
         @Doc("the name of the responsible node or component, or cluster") String subject,
         @Doc("a stable name that refines the kind, or empty") String cause,
-        @Doc("how many messages, partitions or clients are affected, or 0; for disk_slow, the milliseconds of a sync")
+        @Doc("how many messages, partitions or clients are affected, or 0; for disk_slow, the milliseconds of a sync;"
+                        + " for blocking_queue, its bytes")
                 long count,
         @Doc("in English") String message,
         @Doc("the component's state, or empty") String detail,

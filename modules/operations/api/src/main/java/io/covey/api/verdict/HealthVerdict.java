@@ -49,6 +49,7 @@ public final class HealthVerdict {
         List<HealthFinding> findings = unique.values().stream()
                 .sorted(Comparator.comparing((HealthFinding each) -> !each.hasCriticalSeverity())
                         .thenComparingInt(each -> ORDER.indexOf(each.kind()))
+                        .thenComparingLong(each -> FindingKind.BLOCKING_QUEUE.matches(each) ? -each.count() : 0)
                         .thenComparing(HealthFinding::key))
                 .toList();
         List<String> blockers = Stream.concat(

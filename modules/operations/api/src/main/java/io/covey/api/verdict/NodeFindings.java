@@ -130,20 +130,29 @@ final class NodeFindings {
         String topics =
                 "the publishes to " + (queue.filters().isEmpty() ? "its topics" : String.join(", ", queue.filters()));
         String when = seconds == null ? " if the queues grow" : " in about " + approximate(seconds);
+        String others = queue.similar() > 0 ? ". " + queue.similar() + " sessions there have similar queues" : "";
         found.add(FindingKind.BLOCKING_QUEUE
                 .of(
                         queue.name(),
                         subject + (blocks ? " blocks " + topics : " will block " + topics + when) + ". It has "
                                 + String.format(Locale.ROOT, "%.1f", (double) queue.bytes() / MIB) + " MiB on " + name
-                                + ", which count towards " + queue.limit())
+                                + ", which count towards " + queue.limit() + others)
                 .criticalIf(blocks)
                 .withCause(queue.kind())
-                .withDetail(queue.deleteCommand())
-                .withRemedy(
-                        queue.deleteCommand().isEmpty()
-                                ? "Let a member consume it, raise the limit, or delete the sessions of all its members."
-                                : "Let its subscriber consume it, raise the limit, or delete it: "
-                                        + queue.deleteCommand()));
+                .withCount(queue.bytes())
+                .withRemedy(remedyFor(queue)));
+    }
+
+    /** The dashboard takes the command from after the first colon. */
+    private static String remedyFor(BlockingQueue queue) {
+        if (queue.deleteCommand().isEmpty()) {
+            return "Let a member consume it, raise the limit, or delete the sessions of all its members.";
+        }
+        if (queue.similar() > 0 || queue.kind().equals("broadcast")) {
+            return "Raise the limit, or delete abandoned sessions. This command previews that: "
+                    + queue.deleteCommand();
+        }
+        return "Let its subscriber consume it, raise the limit, or delete it: " + queue.deleteCommand();
     }
 
     private static String approximate(long seconds) {

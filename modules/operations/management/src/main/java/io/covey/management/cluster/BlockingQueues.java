@@ -25,12 +25,14 @@ final class BlockingQueues {
                 queue.group() ? "group" : queue.isBroadcastLog() ? "broadcast" : "session",
                 forecast.bytes(),
                 filters,
+                forecast.similar(),
                 forecast.limit(),
                 forecast.seconds() < 0 ? null : forecast.seconds(),
-                deleteCommand(queue, declared));
+                deleteCommand(forecast, declared));
     }
 
-    private static String deleteCommand(QueueName queue, List<DeclaredGroup> declared) {
+    private static String deleteCommand(BlockForecast forecast, List<DeclaredGroup> declared) {
+        QueueName queue = forecast.queue();
         if (queue.group()) {
             return declared.stream()
                     .filter(group -> group.measured().filter().equals(queue.name()))
@@ -38,7 +40,8 @@ final class BlockingQueues {
                     .map(group -> command("covey groups delete --force", group.name()))
                     .orElse("");
         }
-        if (queue.isBroadcastLog()) { // its receivers are too many to name, so the operator must check the selection
+        // These sessions are too many to name, so the operator must check the selection.
+        if (queue.isBroadcastLog() || forecast.similar() > 0) {
             return command(
                     "covey sessions --offline 7d --delete --dry-run",
                     Namespace.containing(queue.name()).id("*"));

@@ -295,7 +295,7 @@ final class Diagnosis {
         long full = session.session().queue().droppedByLimit() + drops(live, DropReason.QUEUE_FULL);
         long expired = session.session().queue().droppedByExpiry() + drops(live, DropReason.EXPIRED);
         int withheld = session.session().queue().withheld();
-        if (withheld > 0 && facts.topic == null) { // with a topic, the ACL is checked for it
+        if (withheld > 0 && (facts.topic == null || facts.receiveForbidden != null)) {
             add(
                     Finding.WITHHELD,
                     "waiting",

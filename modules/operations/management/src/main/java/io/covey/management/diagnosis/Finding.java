@@ -34,6 +34,10 @@ public enum Finding {
             Result.PROBLEM,
             "A message of {client} on {waitTopic} is {millis} ms old, and still waits for {wait}.",
             "{waitRemedy}."),
+    PUBLISH_BLOCKED(
+            Result.PROBLEM,
+            "Covey has rejected a recent publish to {blocked}.",
+            "Let that subscriber consume its queue, or delete it with the command that covey status shows."),
     NEVER_SEEN_ALIKE(
             Result.PROBLEM,
             "No node has a record of {client}, but there is a similar client id: {near}.",
@@ -349,10 +353,7 @@ public enum Finding {
             Result.INFO,
             "In the last minute, the cluster dropped {dropped} messages of any client, because {dropCause}. "
                     + "{dropRemedy}."),
-    PUBLISH_BLOCKED(
-            Result.PROBLEM,
-            "Covey has rejected a recent publish of {client} to {blocked}.",
-            "Let that subscriber consume its queue, or delete it with the command that covey status shows."),
+
     RECEIPT_READER_FULL(
             Result.PROBLEM,
             "{reader} is full of delivery receipts, so messages on mqtt.receipt-topics are slowed down, and"

@@ -203,8 +203,9 @@ class ClusterRoutesTest {
     @Test
     void namesBlockingQueuesWithACommandThatAShellTakesLiterally() throws Exception {
         List<BlockForecast> forecasts = List.of(
-                new BlockForecast(new QueueName("-it's $x", false), 9, List.of("a/#"), "storage.max-size", 0),
-                new BlockForecast(QueueName.ofBroadcastLog("all"), 8, List.of("all"), "the volume", -1));
+                new BlockForecast(new QueueName("-it's $x", false), 9, List.of("a/#"), 0, "storage.max-size", 0),
+                new BlockForecast(QueueName.ofBroadcastLog("all"), 8, List.of("all"), 0, "the volume", -1),
+                new BlockForecast(new QueueName("device", false), 7, List.of("d"), 200, "the volume", 0));
 
         JsonObject node = node(new SpillUsage(0, 0, 0, 0, 0, -1, List.of(), forecasts, SpillUsage.NONE.copy()));
 
@@ -215,6 +216,8 @@ class ClusterRoutesTest {
         assertThat(broadcast.getString("deleteCommand"))
                 .isEqualTo("covey sessions --offline 7d --delete --dry-run '*'");
         assertThat(broadcast.fieldNames()).doesNotContain("secondsUntilBlocked");
+        assertThat(node.getJsonArray("blockingQueues").getJsonObject(2).getString("deleteCommand"))
+                .isEqualTo(broadcast.getString("deleteCommand"));
     }
 
     @Test

@@ -60,7 +60,7 @@ export const COMPONENT_TEXTS = {
   data_quarantined: (it) => described(it, t('findings.dataQuarantined', values(it))),
   blocking_queue: (it) => ({title: it.severity === 'critical' ? t('findings.queueBlocks', values(it)) : t('findings.queueWillBlock', values(it)),
     text: html`${language === 'en' && html`<${Said} text=${it.message} max=${600} />. `}${t('findings.drainOrDelete')}
-      ${it.detail && html` <code>${it.detail}</code>`}`}),
+      ${it.remedy.includes(': ') && html` <code>${it.remedy.slice(it.remedy.indexOf(': ') + 2)}</code>`}`}),
   storage_full: (it) => described(it, t('findings.storageFull', values(it))),
   files_damaged: (it) => described(it, t('findings.filesDamaged', values(it))),
   scrub_overdue: (it) => described(it, t('findings.scrubOverdue', values(it))),

@@ -919,7 +919,7 @@ const messages = {
   'explain.receivers': '以下客户端订阅了 {topic}：{receivers}。',
   'explain.memory_full': '{node} 的内存已满，因此拒绝新增以下类别：{kinds}。covey status 会给出解决办法。',
   'explain.recent_drops': '最近一分钟内，集群丢弃了 {dropped} 条消息（不限于此客户端），原因：{dropCause}。{dropRemedy}。',
-  'explain.publish_blocked': 'Covey 拒绝了 {client} 最近的一次发布：{blocked}。',
+  'explain.publish_blocked': 'Covey 拒绝了最近的一次发布：{blocked}。',
   'explain.advice_publish_blocked': '请让该订阅者消费其队列，或用 covey status 给出的命令将其删除。',
   'explain.receipt_reader_full': '{reader} 的队列已被投递回执占满，因此 mqtt.receipt-topics 上的消息会被减速，并在 30 秒后被拒绝。请让它消费回执、提高其上限，或将其删除。',
   'explain.will_awaits_user': '{client} 在 {willTopic} 上的遗嘱或延迟消息正在等待读取其存储的用户，以检查 ACL。',

@@ -920,7 +920,7 @@ const messages = {
   'explain.receivers': 'These clients are subscribed to {topic}: {receivers}.',
   'explain.memory_full': 'The memory of {node} is full, so it rejects more of these kinds: {kinds}. covey status names the remedy.',
   'explain.recent_drops': 'In the last minute, the cluster dropped {dropped} messages of any client, because {dropCause}. {dropRemedy}.',
-  'explain.publish_blocked': 'Covey has rejected a recent publish of {client} to {blocked}.',
+  'explain.publish_blocked': 'Covey has rejected a recent publish to {blocked}.',
   'explain.advice_publish_blocked': 'Let that subscriber consume its queue, or delete it with the command that covey status shows.',
   'explain.receipt_reader_full': '{reader} is full of delivery receipts, so messages on mqtt.receipt-topics are slowed down, and rejected after 30 s. Make it consume them, raise its limit, or delete it.',
   'explain.will_awaits_user': 'The will or delayed message of {client} on {willTopic} waits until its stored user can be read, to check the ACL.',
