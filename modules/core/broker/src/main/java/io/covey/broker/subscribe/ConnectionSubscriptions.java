@@ -343,7 +343,7 @@ public final class ConnectionSubscriptions {
     private void forgetReadVersions(List<String> filters) {
         if (readVersions != null) {
             for (String filter : filters) {
-                connection.memory().addSubscriptions(-ReadVersion.BYTES * readVersions.remove(filter));
+                connection.memory().addSubscriptions(-ReadVersion.BYTES * (long) readVersions.remove(filter));
             }
         }
     }
