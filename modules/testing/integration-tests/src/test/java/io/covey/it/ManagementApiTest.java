@@ -133,6 +133,7 @@ class ManagementApiTest {
                 .getString("id");
         assertThat(document.jsonQueries()).hasSizeGreaterThan(12).allSatisfy(path -> {
             String real = path.replace("{clientId}", encoded(probe.id("documented")))
+                    .replace("dead-letters/{name}", "dead-letters/groups.copy")
                     .replace("{name}", "copy")
                     .replace("{id}", delayed)
                     .replaceAll("\\{(user|role)}", "documented")
