@@ -167,7 +167,7 @@ public final class FaultInjector {
             hosts.join(host); // for the first time
             return;
         }
-        if (cutsPower && events.chance(0.25)) {
+        if (cutsPower && events.chance(0.4)) {
             cutPower();
         } else if (restores && scenario.zones() == 0 && events.chance(0.3)) {
             restore();
