@@ -251,7 +251,7 @@ public final class ClusterSimulation {
             disturbances.addRedistributingRestores();
         }
         if (hosts.grid().power().syncIfChosen(seed, tampering)) {
-            disturbances.addPowerCuts();
+            disturbances.addPowerCuts(tampering == Tampering.NONE && addOn == SimulationAddOn.NONE && seed % 2 == 1);
         }
         population.start();
         if (tampering == Tampering.NONE && addOn == SimulationAddOn.NONE && scenario.rejectsPublishes()) {

@@ -34,6 +34,7 @@ public final class FaultInjector {
 
     private boolean restores;
     private boolean cutsPower;
+    private boolean cutsPowerNext;
     private boolean redistributes;
     private long lastHealthyMicros;
     private long quietFromMicros;
@@ -106,8 +107,13 @@ public final class FaultInjector {
         restores = !scenario.has(Scenario.Feature.CLOCKS);
     }
 
-    /** Adds power cuts of all machines to the faults, unless a new cluster would take its time from a wrong clock. */
-    public void addPowerCuts() {
+    /**
+     * Adds power cuts of all machines to the faults, unless a new cluster would take its time from a wrong clock.
+     *
+     * @param first whether the first fault is one. A run has so few faults that it may otherwise have none
+     */
+    public void addPowerCuts(boolean first) {
+        cutsPowerNext = first;
         cutsPower = !scenario.has(Scenario.Feature.CLOCKS) && scenario.zones() == 0;
     }
 
@@ -167,7 +173,8 @@ public final class FaultInjector {
             hosts.join(host); // for the first time
             return;
         }
-        if (cutsPower && events.chance(0.4)) {
+        if (cutsPower && (events.chance(0.25) || cutsPowerNext)) {
+            cutsPowerNext = false;
             cutPower();
         } else if (restores && scenario.zones() == 0 && events.chance(0.3)) {
             restore();
