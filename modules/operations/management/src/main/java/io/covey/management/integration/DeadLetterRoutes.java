@@ -61,16 +61,23 @@ public final class DeadLetterRoutes implements Routes {
     private static final int QUERY_MILLIS_MAX = 3_000;
 
     private final RunningBroker broker;
-    private final Function<String, @Nullable DeadLetterQueue> sinks;
-    private final Function<String, @Nullable DeadLetterQueue> sources;
+    private final Queues sinks;
+    private final Queues sources;
     private final GroupDirectory groups;
     private final Supplier<Collection<String>> bridges;
+
+    /** The dead-letter queues of one kind of component. */
+    public interface Queues {
+        /** Returns null if the component is not configured. */
+        @Nullable
+        DeadLetterQueue find(String name);
+    }
 
     /** @param bridges returns the names of the configured bridges */
     public DeadLetterRoutes(
             RunningBroker broker,
-            Function<String, @Nullable DeadLetterQueue> sinks,
-            Function<String, @Nullable DeadLetterQueue> sources,
+            Queues sinks,
+            Queues sources,
             GroupRoutes groups,
             Supplier<Collection<String>> bridges) {
         this.broker = broker;
@@ -109,8 +116,8 @@ public final class DeadLetterRoutes implements Routes {
 
     private @Nullable DeadLetterQueue configured(DeadLetterQueueId id) {
         return switch (id.owner()) {
-            case SINKS -> sinks.apply(id.name());
-            case SOURCES -> sources.apply(id.name());
+            case SINKS -> sinks.find(id.name());
+            case SOURCES -> sources.find(id.name());
             case GROUPS -> groups.deadLetters(id.name());
             case INVALID, BACKLOGS -> groups.deadLetters.of(id);
             case BRIDGES -> bridges.get().contains(id.name()) ? groups.deadLetters.of(id) : null;
