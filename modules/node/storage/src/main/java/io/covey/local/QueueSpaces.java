@@ -83,20 +83,20 @@ final class QueueSpaces {
     List<SpaceUse> measure(long displacedBytes) {
 
         if (!isInMemory()) {
-            return List.of(
-                    new SpaceUse(
-                            DISK_LIMIT,
-                            select(partition ->
-                                    partitions.get(partition).isPresent() && !share.isProvisional(partition)),
-                            countedBytes() - displacedBytes,
-                            disk.bytesMax(),
-                            FairShare.RESERVE_DIVISOR),
-                    new SpaceUse(
-                            VOLUME,
-                            select(partition -> partitions.get(partition).isPresent()),
-                            liveBytes(),
-                            Math.max(1, disk.volumeBytes(liveBytes())),
-                            VOLUME_RESERVE_DIVISOR));
+            SpaceUse limit = new SpaceUse(
+                    DISK_LIMIT,
+                    select(partition -> partitions.get(partition).isPresent() && !share.isProvisional(partition)),
+                    countedBytes() - displacedBytes,
+                    disk.bytesMax(),
+                    FairShare.RESERVE_DIVISOR);
+            SpaceUse volume = new SpaceUse(
+                    VOLUME,
+                    select(partition -> partitions.get(partition).isPresent()),
+                    liveBytes(),
+                    Math.max(1, disk.volumeBytes(liveBytes())),
+                    VOLUME_RESERVE_DIVISOR);
+            // A flood can nearly fill the volume just before an eviction, which must not reject its publisher.
+            return load.evicts() && isCountedWhole() ? List.of(limit) : List.of(limit, volume);
         }
         List<SpaceUse> spaces = new ArrayList<>();
         spaces.add(load.messagesOfNode().as(NodeCapacity.MEMORY_LIMIT, select(load::hasReplica)));
@@ -105,6 +105,10 @@ final class QueueSpaces {
                 .forEach(partition ->
                         spaces.add(load.messagesOf(partition).as(BUCKET_LIMIT, select(each -> each == partition))));
         return spaces;
+    }
+
+    private boolean isCountedWhole() {
+        return IntStream.range(0, partitions.size()).noneMatch(share::isProvisional);
     }
 
     private BitSet select(IntPredicate wanted) {

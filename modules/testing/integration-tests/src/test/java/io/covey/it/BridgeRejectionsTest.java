@@ -91,7 +91,7 @@ class BridgeRejectionsTest {
     @Test
     void aBridgeThatHasNeverConnectedQueuesFromReadyOnAndIsAFinding() throws Exception {
         ExternalTools.require("chromium", "chromedriver");
-        start(ports[2], "bridges.hub.queue-messages=3");
+        start(ports[2], "bridges.hub.queue-messages=3", "mqtt.queue.overflow=drop-newest");
         try (Probe here = at(ports[0])) {
             Wire publisher = here.client("p").publish("x/a", "first", 1);
             assertThat(node.get("/api/v1/clients/%24bridge%2Fhub/queue")).contains("first");

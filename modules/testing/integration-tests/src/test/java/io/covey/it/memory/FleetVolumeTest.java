@@ -66,15 +66,15 @@ class FleetVolumeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 250000, 150", "100, 20000, 2400"})
-    void rejectionLosesNothingAndLeavesSpaceForASmallQueue(int topics, int payloadBytes, int messages)
-            throws Exception {
+    @CsvSource({"1, 250000, 150, 200", "100, 20000, 2400, 10"}) // 10 messages are half of what each device then has
+    void rejectionLosesNothingAndLeavesSpaceForASmallQueue(
+            int topics, int payloadBytes, int messages, int smallMessages) throws Exception {
         start("refuse");
         NumberedBacklog small = NumberedBacklog.create(node, "small");
 
         assertThat(flood(topics, payloadBytes, messages)).isBetween(1, messages * 3 / 4);
 
-        small.publish(node, 2);
+        small.publishMessages(node, smallMessages);
         small.consumeAll(node);
         assertThat(NodeMetrics.of(node).sum("mqtt_messages_dropped_total")).isZero();
         assertThat(node.log()).doesNotContain("ERROR");
