@@ -13,6 +13,7 @@ import io.covey.it.Prop;
 import io.covey.it.Waiting;
 import io.covey.it.Wire;
 import io.covey.testkit.LoopbackPorts;
+import io.vertx.core.json.JsonObject;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.management.BufferPoolMXBean;
@@ -20,6 +21,8 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -155,6 +158,7 @@ final class SmallNode implements AutoCloseable {
                 .pollInterval(Duration.ofMillis(200))
                 .untilAsserted(() -> {
                     process.delete("/api/v1/sessions?match=flood*");
+                    deleteDeadLetters();
                     process.delete("/api/v1/retained?filter=%23");
                     process.delete("/api/v1/delayed?filter=%23");
                     assertThat(NodeMetrics.of(process).sum("mqtt_queue_messages"))
@@ -165,6 +169,14 @@ final class SmallNode implements AutoCloseable {
         Waiting.atMost(Duration.ofSeconds(30))
                 .pollInterval(Duration.ofSeconds(2))
                 .untilAsserted(() -> checkMemory("afterwards"));
+    }
+
+    /** The backlog of a group becomes dead letters when the session of its last member is deleted. */
+    private void deleteDeadLetters() {
+        for (Object queue : new JsonObject(process.get("/api/v1/dead-letters")).getJsonArray("queues")) {
+            process.delete("/api/v1/dead-letters/"
+                    + URLEncoder.encode(((JsonObject) queue).getString("name"), StandardCharsets.UTF_8));
+        }
     }
 
     String status() {
