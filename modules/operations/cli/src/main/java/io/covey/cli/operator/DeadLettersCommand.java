@@ -210,7 +210,7 @@ public final class DeadLettersCommand extends OperatorCommand {
         private static String summary(Replayed total) {
             long queued = total.replayed() - total.failed() - total.filtered();
             return total.replayed() + " dead letters replayed: "
-                    + (total.failed() > 0 ? total.failed() + " failed again and remain dead letters,  " : "")
+                    + (total.failed() > 0 ? total.failed() + " failed again and remain dead letters, " : "")
                     + (total.filtered() > 0 ? total.filtered() + " filtered out by the rule, " : "")
                     + queued + " queued for delivery" + (queued > 0 ? "; the target can still reject them" : "")
                     + (total.expired() > 0 ? "; " + total.expired() + " others had expired and were dropped" : "");
