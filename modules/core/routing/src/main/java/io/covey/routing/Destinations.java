@@ -10,7 +10,7 @@ import java.util.function.UnaryOperator;
  * {@link ShardRoute} flags.
  */
 final class Destinations {
-    static final Destinations NONE = new Destinations(new int[0], new int[0], SharedDestinations.NONE);
+    static final Destinations NONE = new Destinations(new int[0], new int[0], HashTrie.empty());
 
     /** The maximum number of partitions or shards for which destinations are interned ({@link #isCommon}). */
     private static final int COMMON_MAX = 2;
@@ -20,16 +20,16 @@ final class Destinations {
 
     private final int[] partitions;
     private final int[] shards;
-    private final SharedDestinations[] shared;
+    private final HashTrie<String, SharedDestinations> shared;
 
-    private Destinations(int[] partitions, int[] shards, SharedDestinations[] shared) {
+    private Destinations(int[] partitions, int[] shards, HashTrie<String, SharedDestinations> shared) {
         this.partitions = partitions;
         this.shards = shards;
         this.shared = shared;
     }
 
     boolean isEmpty() {
-        return partitions.length == 0 && shards.length == 0 && shared.length == 0;
+        return partitions.length == 0 && shards.length == 0 && shared.isEmpty();
     }
 
     boolean hasPartition(int partition) {
@@ -45,7 +45,7 @@ final class Destinations {
 
     /** Returns whether other filters are likely to have the same destinations. */
     boolean isCommon() {
-        return partitions.length <= COMMON_MAX && shards.length <= COMMON_MAX && shared.length == 0;
+        return partitions.length <= COMMON_MAX && shards.length <= COMMON_MAX && shared.isEmpty();
     }
 
     @Override
@@ -53,12 +53,13 @@ final class Destinations {
         return other instanceof Destinations that
                 && Arrays.equals(partitions, that.partitions)
                 && Arrays.equals(shards, that.shards)
-                && Arrays.equals(shared, that.shared);
+                && (shared == that.shared || (shared.isEmpty() && that.shared.isEmpty()));
     }
 
     @Override
     public int hashCode() {
-        return 31 * Arrays.hashCode(partitions) + Arrays.hashCode(shards);
+        int hash = 31 * Arrays.hashCode(partitions) + Arrays.hashCode(shards);
+        return shared.isEmpty() ? hash : 31 * hash + System.identityHashCode(shared);
     }
 
     int partitionCount() {
@@ -111,16 +112,13 @@ final class Destinations {
         return new Destinations(partitions, changed, shared);
     }
 
-    int sharedCount() {
-        return shared.length;
-    }
-
-    SharedDestinations shared(int i) {
-        return shared[i];
+    /** Returns the groups by their filters, including the {@code $share/name/} prefix. */
+    HashTrie<String, SharedDestinations> shared() {
+        return shared;
     }
 
     /** Returns a copy with changed Shared Subscriptions. */
-    Destinations withShared(UnaryOperator<SharedDestinations[]> change) {
+    Destinations withShared(UnaryOperator<HashTrie<String, SharedDestinations>> change) {
         return new Destinations(partitions, shards, change.apply(shared));
     }
 }

@@ -11,7 +11,9 @@ public interface FilterEntry {
 
     /**
      * Returns the {@link ShardRoute} flags of this subscription. They must not change while it is in a
-     * {@link TopicTrie}.
+     * {@link TopicTrie}. An entry that is not a route has none.
      */
-    int wants();
+    default int wants() {
+        return 0;
+    }
 }

@@ -77,15 +77,18 @@ public final class MatchScratch {
      */
     private static boolean reportShared(
             Destinations destinations, int flag, @Nullable ShardAddress[] shards, RouteSink sink) {
-        boolean any = false;
-        for (int i = 0; i < destinations.sharedCount(); i++) {
-            SharedRoute route = destinations.shared(i).route(flag, shards);
+        if (destinations.shared().isEmpty()) {
+            return false;
+        }
+        boolean[] any = {false};
+        destinations.shared().forEach((filter, group) -> {
+            SharedRoute route = group.route(flag, shards);
             if (route != null) {
                 sink.shared(route);
-                any = true;
+                any[0] = true;
             }
-        }
-        return any;
+        });
+        return any[0];
     }
 
     private void mark(@Nullable Destinations destinations, boolean qosAbove0, int flag) {

@@ -274,6 +274,7 @@ public final class RouteTableWriter {
         }
         if (flags == 0) {
             source.filters.remove(filter);
+            commonNodes.released(filter);
             eventRoutes.count(topicFilter, -1);
         } else if (flagsBefore == 0) {
             eventRoutes.count(topicFilter, 1);

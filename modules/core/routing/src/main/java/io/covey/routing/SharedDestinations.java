@@ -10,8 +10,6 @@ import org.jspecify.annotations.Nullable;
  * indexes in the {@link RouteTable}, in ascending order; {@code flags} has the {@link ShardRoute} flags of each.
  */
 final class SharedDestinations {
-    static final SharedDestinations[] NONE = {};
-
     private static final int[] NO_SHARDS = {};
 
     private final String filter;
@@ -30,7 +28,8 @@ final class SharedDestinations {
      * Returns a copy of {@code groups} with the partition of the given group replaced. {@link SharedRoute#NO_PARTITION}
      * clears it.
      */
-    static SharedDestinations[] withPartition(SharedDestinations[] groups, String filter, int partition) {
+    static HashTrie<String, SharedDestinations> withPartition(
+            HashTrie<String, SharedDestinations> groups, String filter, int partition) {
         SharedDestinations group = find(groups, filter);
         return replaced(groups, new SharedDestinations(filter, partition, group.shards, group.flags));
     }
@@ -38,7 +37,8 @@ final class SharedDestinations {
     /**
      * Returns a copy of {@code groups} with a shard's flags in the given group replaced. Flags of 0 remove the shard.
      */
-    static SharedDestinations[] withShard(SharedDestinations[] groups, String filter, int shard, int newFlags) {
+    static HashTrie<String, SharedDestinations> withShard(
+            HashTrie<String, SharedDestinations> groups, String filter, int shard, int newFlags) {
         return replaced(groups, find(groups, filter).withShard(shard, newFlags));
     }
 
@@ -47,14 +47,12 @@ final class SharedDestinations {
      * always 1.
      */
     static int flags(Destinations destinations, String filter, boolean ofPartition, int index) {
-        for (int i = 0; i < destinations.sharedCount(); i++) {
-            SharedDestinations group = destinations.shared(i);
-            if (group.filter.equals(filter)) {
-                int at = Arrays.binarySearch(group.shards, index);
-                return ofPartition ? group.partition == index ? 1 : 0 : at < 0 ? 0 : group.flags[at];
-            }
+        SharedDestinations group = destinations.shared().get(filter);
+        if (group == null) {
+            return 0;
         }
-        return 0;
+        int at = Arrays.binarySearch(group.shards, index);
+        return ofPartition ? group.partition == index ? 1 : 0 : at < 0 ? 0 : group.flags[at];
     }
 
     private SharedDestinations withShard(int shard, int newFlags) {
@@ -75,28 +73,16 @@ final class SharedDestinations {
                 filter, partition, Ints.inserted(shards, at, shard), Ints.inserted(flags, at, newFlags));
     }
 
-    private static SharedDestinations find(SharedDestinations[] groups, String filter) {
-        for (SharedDestinations group : groups) {
-            if (group.filter.equals(filter)) {
-                return group;
-            }
-        }
-        return new SharedDestinations(filter, SharedRoute.NO_PARTITION, NO_SHARDS, NO_SHARDS);
+    private static SharedDestinations find(HashTrie<String, SharedDestinations> groups, String filter) {
+        SharedDestinations group = groups.get(filter);
+        return group != null ? group : new SharedDestinations(filter, SharedRoute.NO_PARTITION, NO_SHARDS, NO_SHARDS);
     }
 
-    /** Replaces one group. The groups stay sorted by filter, so that equal routes give equal tables. */
-    private static SharedDestinations[] replaced(SharedDestinations[] groups, SharedDestinations changed) {
-        List<SharedDestinations> next = new ArrayList<>(groups.length + 1);
-        for (SharedDestinations group : groups) {
-            if (!group.filter.equals(changed.filter)) {
-                next.add(group);
-            }
-        }
-        if (changed.partition != SharedRoute.NO_PARTITION || changed.shards.length > 0) {
-            next.add(changed);
-            next.sort((left, right) -> left.filter.compareTo(right.filter));
-        }
-        return next.isEmpty() ? NONE : next.toArray(NONE);
+    private static HashTrie<String, SharedDestinations> replaced(
+            HashTrie<String, SharedDestinations> groups, SharedDestinations changed) {
+        return changed.partition == SharedRoute.NO_PARTITION && changed.shards.length == 0
+                ? groups.without(changed.filter)
+                : groups.with(changed.filter, changed);
     }
 
     /** Returns the route to the members that have the given QoS flag, or null if there are none. */

@@ -98,6 +98,15 @@ public final class TopicTrie<V extends FilterEntry> {
         }
     }
 
+    /** Passes the values of all wildcard filters that match some of the same topics as this filter to the sink. */
+    public void overlappingWildcards(String filter, Consumer<? super V> sink) {
+        root.candidates(filter, 0, 0, entry -> {
+            if (TopicFilters.overlap(filter, FilterTable.filterOf(entry))) {
+                ValueSet.pass(entry, sink);
+            }
+        });
+    }
+
     @SuppressWarnings("unchecked") // an entry that is not a ValueSet is a V
     private V value(Object entry) {
         return (V) entry;

@@ -285,6 +285,40 @@ final class TrieNode {
         }
     }
 
+    /**
+     * Passes the entries of all filters that may overlap with another filter to the sink, and a few more.
+     *
+     * @param from where in the other filter the level after this node begins
+     */
+    void candidates(String other, int from, int at, Consumer<Object> sink) {
+        if (from > other.length()) {
+            each(rest, sink);
+            each(own, sink);
+            return;
+        }
+        int end = LevelKey.endOfLevel(other, from);
+        if (isLevel(other, from, end, '#')) {
+            each(sink);
+            return;
+        }
+        each(rest, sink);
+        Consumer<@Nullable Object> descend = slot -> {
+            if (slot instanceof TrieNode node) {
+                node.candidates(other, end + 1, at + node.to - node.from + 1, sink);
+            } else {
+                each(slot, sink);
+            }
+        };
+        descend.accept(plus);
+        if (!isLevel(other, from, end, '+')) {
+            descend.accept(child(other, from, end, at));
+        } else if (children instanceof Children several) {
+            several.each(descend::accept);
+        } else {
+            descend.accept(children);
+        }
+    }
+
     /** Passes the entry of each filter to the sink. */
     void each(Consumer<Object> sink) {
         for (Object slot : new @Nullable Object[] {own, rest, plus}) {

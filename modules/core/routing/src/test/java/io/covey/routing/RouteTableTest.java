@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class RouteTableTest {
     private static final ShardAddress SHARD_A = new ShardAddress(100, 0);
@@ -319,5 +320,16 @@ class RouteTableTest {
             }
         }));
         return expected;
+    }
+
+    @Test
+    @Timeout(60)
+    void oneTopicMayHaveAHundredThousandGroups() {
+        for (int i = 0; i < 100_000; i++) {
+            writer.applyDelta(0, i + 1, List.of("$share/g" + i + "/jobs"), List.of());
+            assertThat(writer.current().filters()).isOne();
+        }
+
+        assertThat(matched("jobs")).hasSize(100_000);
     }
 }
