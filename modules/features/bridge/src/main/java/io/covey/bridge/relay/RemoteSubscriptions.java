@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Subscribes at the remote broker for one connection, one request at a time. A filter that is rejected, ignored or
@@ -46,6 +47,11 @@ public final class RemoteSubscriptions {
     private final Set<String> granted = new HashSet<>();
     private final Map<String, String> rejected = new LinkedHashMap<>();
     private final Map<String, Integer> attempts = new HashMap<>();
+    /** The subscriptions of the plan that are not granted yet, by filter. */
+    private final Map<String, SubscriptionPlan.Planned> missing = new LinkedHashMap<>();
+    /** Null before the first request, and after a rejection. */
+    private @Nullable SubscriptionPlan plan;
+
     private List<SubscriptionPlan.Planned> outstanding = List.of();
     private QoS qosMax;
     private int packetId;
@@ -87,25 +93,35 @@ public final class RemoteSubscriptions {
     }
 
     private void next() {
-        SubscriptionPlan plan = SubscriptionPlan.of(context.names.in(), rejected.keySet());
-        List<SubscriptionPlan.Planned> missing = plan.subscriptions().stream()
-                .filter(each -> !granted.contains(each.filter()))
-                .toList();
-        List<SubscriptionPlan.Planned> together = missing.stream()
-                .filter(each -> history.find(each.filter()) == null
-                        && !attempts.containsKey(each.filter())
-                        && !needsIdentifier(each))
+        SubscriptionPlan current = plan != null ? plan : replan();
+        if (missing.isEmpty()) {
+            finish(current);
+            return;
+        }
+        List<SubscriptionPlan.Planned> together = missing.values().stream()
+                .filter(each -> !needsIdentifier(each)
+                        && history.find(each.filter()) == null
+                        && !attempts.containsKey(each.filter()))
                 .limit(RemoteLink.FILTERS_PER_PACKET)
                 .toList();
-        if (missing.isEmpty()) {
-            finish(plan);
-        } else if (!together.isEmpty()) {
+        SubscriptionPlan.Planned first = missing.values().iterator().next();
+        if (!together.isEmpty()) {
             request(together);
-        } else if (history.find(missing.get(0).filter()) != null) {
-            link.ping(() -> request(missing.subList(0, 1))); // so a failure is attributable to this filter
+        } else if (history.find(first.filter()) != null) {
+            link.ping(() -> request(List.of(first))); // so a failure is attributable to this filter
         } else {
-            request(missing.subList(0, 1));
+            request(List.of(first));
         }
+    }
+
+    private SubscriptionPlan replan() {
+        SubscriptionPlan next = SubscriptionPlan.of(context.names.in(), rejected.keySet());
+        plan = next;
+        missing.clear();
+        next.subscriptions().stream()
+                .filter(each -> !granted.contains(each.filter()))
+                .forEach(each -> missing.put(each.filter(), each));
+        return next;
     }
 
     private boolean needsIdentifier(SubscriptionPlan.Planned subscription) {
@@ -178,6 +194,7 @@ public final class RemoteSubscriptions {
 
     private void grant(SubscriptionPlan.Planned subscription, QoS qos) {
         granted.add(subscription.filter());
+        missing.remove(subscription.filter());
         if (qos.value()
                 < subscription.qos().min(context.settings.limits().qosMax()).value()) {
             context.log.warn(
@@ -190,6 +207,7 @@ public final class RemoteSubscriptions {
     }
 
     private void reject(String filter, String reason) {
+        plan = null;
         if (rejected.put(filter, reason) == null) {
             context.log.warn(
                     "bridge cannot subscribe at the remote broker",

@@ -14,6 +14,10 @@ public final class TopicMapper {
 
     private final List<TopicRule> out;
     private final List<TopicRule> in;
+    private final RuleIndex outByLocal;
+    private final RuleIndex outByRemote;
+    private final RuleIndex inByLocal;
+    private final RuleIndex inByRemote;
 
     /**
      * A topic's local and remote name.
@@ -26,6 +30,10 @@ public final class TopicMapper {
     public TopicMapper(List<TopicRule> rules) {
         out = rules.stream().filter(TopicRule::isOut).toList();
         in = rules.stream().filter(TopicRule::isIn).toList();
+        outByLocal = new RuleIndex(out, TopicRule::localFilter);
+        outByRemote = new RuleIndex(out, TopicRule::remoteFilter);
+        inByLocal = new RuleIndex(in, TopicRule::localFilter);
+        inByRemote = new RuleIndex(in, TopicRule::remoteFilter);
     }
 
     /** Returns the rules for outgoing messages. */
@@ -40,24 +48,12 @@ public final class TopicMapper {
 
     /** Returns the remote name of a local topic, or null if no outgoing rule matches. */
     public @Nullable String toRemote(String topic) {
-        for (int i = 0; i < out.size(); i++) {
-            String renamed = out.get(i).toRemote(topic);
-            if (renamed != null) {
-                return renamed;
-            }
-        }
-        return null;
+        return outByLocal.first(topic, rule -> rule.toRemote(topic));
     }
 
     /** Returns the local name of a remote topic, or null if no incoming rule matches. */
     public @Nullable String toLocal(String topic) {
-        for (int i = 0; i < in.size(); i++) {
-            String renamed = in.get(i).toLocal(topic);
-            if (renamed != null) {
-                return renamed;
-            }
-        }
-        return null;
+        return inByRemote.first(topic, rule -> rule.toLocal(topic));
     }
 
     /** Returns the Topic Filters to which the bridge subscribes in this cluster. */
@@ -67,16 +63,13 @@ public final class TopicMapper {
 
     /** Returns the rule that receives a topic of the remote broker, or null. */
     public @Nullable TopicRule inRule(String remoteTopic) {
-        return in.stream()
-                .filter(rule -> rule.toLocal(remoteTopic) != null)
-                .findFirst()
-                .orElse(null);
+        return inByRemote.first(remoteTopic, rule -> rule.toLocal(remoteTopic) == null ? null : rule);
     }
 
     /** Returns null if no rule copies a topic of this cluster, or if it is sent under one name and received under another. */
     public @Nullable Mapping mapping(String topic) {
         String sent = toRemote(topic);
-        String received = first(in, rule -> {
+        String received = inByLocal.first(topic, rule -> {
             String name = rule.toRemote(topic);
             return name != null && topic.equals(toLocal(name)) ? name : null;
         });
@@ -107,29 +100,15 @@ public final class TopicMapper {
             return properties;
         }
         // The response travels in the opposite direction, so that direction's rules apply.
-        String renamed =
-                toRemote ? first(in, rule -> rule.toRemote(response)) : first(out, rule -> rule.toLocal(response));
+        String renamed = toRemote
+                ? inByLocal.first(response, rule -> rule.toRemote(response))
+                : outByRemote.first(response, rule -> rule.toLocal(response));
         return renamed == null || !isValid(renamed)
                 ? properties
                 : replaced(properties, entry -> {
                     boolean isResponse = entry.property() == Property.RESPONSE_TOPIC;
                     return isResponse ? new Properties.Entry(Property.RESPONSE_TOPIC, renamed) : entry;
                 });
-    }
-
-    private interface TopicMapping {
-        @Nullable
-        String of(TopicRule rule);
-    }
-
-    private static @Nullable String first(List<TopicRule> rules, TopicMapping renaming) {
-        for (TopicRule rule : rules) {
-            String renamed = renaming.of(rule);
-            if (renamed != null) {
-                return renamed;
-            }
-        }
-        return null;
     }
 
     private static Properties replaced(Properties properties, UnaryOperator<Properties.Entry> replacement) {

@@ -6,9 +6,13 @@ import io.covey.config.ConfigurationException;
 import io.covey.config.Key;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.TopicFilters;
+import io.covey.routing.FilterEntry;
+import io.covey.routing.TopicTrie;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -36,6 +40,8 @@ final class TopicRuleReader {
     private final Configuration configuration;
     private final Key<List<String>> key;
 
+    private record Earlier(String filter, int index) implements FilterEntry {}
+
     TopicRuleReader(Configuration configuration, Key<List<String>> key) {
         this.configuration = configuration;
         this.key = key;
@@ -45,9 +51,15 @@ final class TopicRuleReader {
     List<TopicRule> read(String given) {
         List<TopicRule> rules = new ArrayList<>();
         List<String> lines = configuration.get(key);
+        TopicTrie<Earlier> byLocalFilter = new TopicTrie<>();
+        TopicTrie<Earlier> byRemoteFilter = new TopicTrie<>();
         for (String line : lines) {
             TopicRule rule = rule(line);
-            for (int earlier = 0; earlier < rules.size(); earlier++) {
+            // A rule that shadows this one also matches its first sample.
+            SortedSet<Integer> candidates = new TreeSet<>();
+            byLocalFilter.match(samples(rule.localFilter(), 1).get(0), each -> candidates.add(each.index));
+            byRemoteFilter.match(samples(rule.remoteFilter(), 1).get(0), each -> candidates.add(each.index));
+            for (int earlier : candidates) {
                 if (shadows(rules.get(earlier), rule)) {
                     throw configuration.notAllowed(
                             key,
@@ -57,6 +69,8 @@ final class TopicRuleReader {
                                     + " mappings");
                 }
             }
+            byLocalFilter.add(new Earlier(rule.localFilter(), rules.size()));
+            byRemoteFilter.add(new Earlier(rule.remoteFilter(), rules.size()));
             rules.add(rule);
         }
         if (rules.isEmpty()) {
