@@ -84,11 +84,11 @@ public final class DormantQueueSizes {
         }
     }
 
-    long messagesMax(int slot) {
+    public long messagesMax(int slot) {
         return Integer.toUnsignedLong((int) (messages[slot] + total(slot, false)));
     }
 
-    long bytesMax(int slot) {
+    public long bytesMax(int slot) {
         return bytes[slot] + total(slot, true);
     }
 

@@ -39,13 +39,23 @@ public final class Ranking<T> {
 
     public void add(T item) {
         total++;
-        T last = last();
-        if (last == null || order.compare(item, last) < 0) {
+        if (keeps(item)) {
             if (first.size() == max) {
                 first.remove();
             }
             first.add(item);
         }
+    }
+
+    /** Returns whether an item would be kept. */
+    boolean keeps(T item) {
+        T last = last();
+        return last == null || order.compare(item, last) < 0;
+    }
+
+    /** Counts an item that would not be kept. */
+    void skip() {
+        total++;
     }
 
     /** Returns the item that a new one must precede to be kept, or null if any item is kept. */

@@ -5,6 +5,7 @@ import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.RankedQuery;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionFilter;
+import io.covey.bucket.command.SessionSelection;
 import io.covey.bucket.delayed.DelayedStore;
 import io.covey.bucket.eviction.SessionMaintenance;
 import io.covey.bucket.model.DelayedKey;
@@ -12,8 +13,10 @@ import io.covey.bucket.model.DelayedMessage;
 import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.retained.RetainedStore;
 import io.covey.bucket.session.DurableState;
+import io.covey.bucket.session.SessionIndex;
 import io.covey.bucket.session.SessionMatcher;
 import io.covey.bucket.session.SessionState;
+import io.covey.bucket.session.SessionStore;
 import io.covey.bucket.session.SessionTable;
 import io.covey.protocol.Message;
 import io.covey.protocol.topic.TopicFilters;
@@ -78,16 +81,18 @@ public final class SlicedSearch {
         }
         if (query instanceof RankedQuery.Selected wanted) {
             Scan<Result.SessionSummary> scan = new Scan<>(slice, wanted);
+            SessionSelection selection = wanted.selection();
+            SessionSieve sieve = new SessionSieve(sessions.store(), selection, null, scan.found, nowMillis);
             return scanSessions(
                     scan,
-                    wanted.selection().clientIds(),
-                    session -> false,
-                    session -> offer(scan, session, maintenance.isSelected(wanted.selection(), session, nowMillis)));
+                    selection.clientIds(),
+                    entry -> false,
+                    entry -> offer(
+                            scan, sieve, entry, session -> maintenance.isSelected(selection, session, nowMillis)));
         }
         if (query instanceof RankedQuery.Subscriptions wanted) {
             Scan<Result.MatchingSubscription> scan = new Scan<>(slice, wanted);
-            return scanSessions(
-                    scan, "*", session -> false, session -> 1 + addSubscriptions(wanted, session, scan.found));
+            return scanSessions(scan, "*", entry -> false, entry -> 1 + addSubscriptions(wanted, entry, scan.found));
         }
         if (query instanceof RankedQuery.OldestRetained wanted) {
             Scan<RankedQuery.RetainedTopic> scan = new Scan<>(slice, wanted);
@@ -112,18 +117,20 @@ public final class SlicedSearch {
                 && !slice.paged()
                 && query.key() == RankedQuery.SessionKey.CLIENT_ID
                 && !query.descending();
+        SessionSieve sieve = SessionSieve.of(sessions.store(), query.filter(), scan.found, nowMillis);
         Result.RankedSlice found = scanSessions(
                 scan,
                 query.filter().clientIds(),
-                session -> endsEarly && follows(session, scan.found.last()),
-                session -> offer(scan, session, SessionMatcher.matches(query.filter(), session, nowMillis)));
+                entry -> endsEarly && follows(entry, scan.found.last()),
+                entry -> offer(
+                        scan, sieve, entry, session -> SessionMatcher.matches(query.filter(), session, nowMillis)));
         return endsEarly
                 ? new Result.RankedSlice(
                         found.more() ? 0 : known.getAsInt(), found.first(), found.more(), found.after())
                 : found;
     }
 
-    private static boolean follows(SessionState session, Result.@Nullable SessionSummary last) {
+    private static boolean follows(SessionIndex.Entry session, Result.@Nullable SessionSummary last) {
         return last != null && session.clientId().compareTo(last.clientId()) > 0;
     }
 
@@ -146,16 +153,23 @@ public final class SlicedSearch {
                 });
     }
 
-    private int offer(Scan<Result.SessionSummary> scan, SessionState session, boolean matches) {
-        if (matches) {
-            scan.found.add(describe(session));
+    private int offer(
+            Scan<Result.SessionSummary> scan,
+            SessionSieve sieve,
+            SessionIndex.Entry entry,
+            Predicate<SessionState> matches) {
+        if (!sieve.settles(entry)) {
+            SessionState session = sessions.store().peek(entry.slot());
+            if (matches.test(session)) {
+                scan.found.add(describe(session));
+            }
         }
         return 1;
     }
 
     /** Scans only the sessions whose client ids start like the pattern. Sorts new sessions into the index first. */
     private Result.RankedSlice scanSessions(
-            Scan<?> scan, String pattern, Predicate<SessionState> ends, ToIntFunction<SessionState> visit) {
+            Scan<?> scan, String pattern, Predicate<SessionIndex.Entry> ends, ToIntFunction<SessionIndex.Entry> visit) {
         String after = scan.slice.after();
         if (!sessions.byClientId().sort(bounded ? SORTED_MAX : Integer.MAX_VALUE)) {
             return new Result.RankedSlice(0, List.of(), true, after);
@@ -165,7 +179,7 @@ public final class SlicedSearch {
         String start = prefix.compareTo(after) > 0 ? prefix : after + '\0'; // the smallest string after the cursor
         return scan.run(
                 sessions.byClientId().from(start),
-                SessionState::clientId,
+                SessionIndex.Entry::clientId,
                 session -> !session.clientId().startsWith(prefix) || ends.test(session),
                 visit);
     }
@@ -199,22 +213,27 @@ public final class SlicedSearch {
     }
 
     /** Adds the subscriptions of a session that the query selects, and returns how many it has examined. */
-    private static int addSubscriptions(
-            RankedQuery.Subscriptions query, SessionState session, Ranking<Result.MatchingSubscription> found) {
-        DurableState durable = session.durable();
-        if (durable == null || !session.clientId().contains(query.clientIdPart())) {
+    private int addSubscriptions(
+            RankedQuery.Subscriptions query, SessionIndex.Entry entry, Ranking<Result.MatchingSubscription> found) {
+        if (!entry.clientId().contains(query.clientIdPart())) {
             return 0;
         }
-        for (Subscription each : durable.subscriptions()) {
-            if (query.includes(session.clientId(), each.filter())) {
+        SessionStore store = sessions.store();
+        SessionState session = store.isDormant(entry.slot()) ? null : store.peek(entry.slot());
+        DurableState durable = session == null ? null : session.durable();
+        List<Subscription> all = session == null
+                ? store.subscriptionsAt(entry.slot())
+                : durable == null ? List.of() : durable.subscriptions();
+        for (Subscription each : all) {
+            if (query.includes(entry.clientId(), each.filter())) {
                 found.add(new Result.MatchingSubscription(
-                        session.clientId(),
-                        session.owner() != null,
+                        entry.clientId(),
+                        session != null && session.owner() != null,
                         each.filter(),
                         each.qos().value()));
             }
         }
-        return durable.subscriptionCount();
+        return all.size();
     }
 
     /**

@@ -10,7 +10,9 @@ import io.covey.bucket.slot.SortedSlots;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,9 @@ final class RetainedIndex {
     /** How much less an encoded message takes than {@link RetainedValue#bytes}. */
     static final int SAVED_BYTES = 160;
 
+    /** Deeper levels get no {@link LevelIndex}, which bounds the memory and the cost of a new topic. */
+    static final int INDEXED_LEVELS_MAX = 12;
+
     private final MemoryAccount memoryAccount;
     /** Has a {@link RetainedValue} or its bytes for each topic. */
     private final SlotTable slots = new SlotTable((left, right) -> topicAt(left).compareTo(topicAt(right)));
@@ -32,30 +37,57 @@ final class RetainedIndex {
     private final KeyHash keyHash = KeyHash.current();
     private final HashedSlots byTopic = new HashedSlots();
     private final SortedSlots sorted = new SortedSlots();
+    private final Map<Integer, LevelIndex> levels = new TreeMap<>();
     private final ByteWriter buffer = new ByteWriter(0);
     private int encoded;
 
     /** A position in the index, valid until the index is modified. It must seek before it is used. */
     final class Cursor {
         private SortedSlots.@Nullable Cursor position;
+        private @Nullable LevelIndex level;
+        private byte[] name = {};
+
+        /** Lets the cursor skip topics that cannot match the scan's filter, if one of its levels has an index. */
+        void narrow(RetainedScan scan) {
+            levels.forEach((number, index) -> {
+                String wanted = scan.nameAfterWildcard(number);
+                if (wanted != null && index.indexedThrough() == null) {
+                    byte[] utf8 = wanted.getBytes(StandardCharsets.UTF_8);
+                    if (level == null || index.count(utf8) < level.count(name)) {
+                        level = index;
+                        name = utf8;
+                    }
+                }
+            });
+        }
 
         /** Moves to the first value after the given topic. */
         void seekAfter(String topic) {
-            position = sorted.seek(isAfter(topic.getBytes(StandardCharsets.UTF_8)));
+            seek(topic, false);
         }
 
         /** Moves to the first value at or after the given topic. */
         void seek(String topic) {
+            seek(topic, true);
+        }
+
+        private void seek(String topic, boolean orEqual) {
             byte[] utf8 = topic.getBytes(StandardCharsets.UTF_8);
-            position = sorted.seek(slot -> compare(slot, utf8) >= 0);
+            position = level == null
+                    ? sorted.seek(slot -> compare(slot, utf8) >= (orEqual ? 0 : 1))
+                    : level.sorted.seek(level.isAfter(name, utf8, orEqual));
         }
 
         /** Like {@link #seek}, for a topic after the current one. The next value is often the wanted one. */
         void advanceTo(String topic) {
             int slot = position().next();
-            if (slot != SlotTable.NONE && TopicOrder.LEVEL_BY_LEVEL.compare(topicAt(slot), topic) < 0) {
+            if (isInRange(slot) && TopicOrder.LEVEL_BY_LEVEL.compare(topicAt(slot), topic) < 0) {
                 seek(topic);
             }
+        }
+
+        private boolean isInRange(int slot) {
+            return slot != SlotTable.NONE && (level == null || level.compareName(slot, name) == 0);
         }
 
         void next() {
@@ -73,7 +105,7 @@ final class RetainedIndex {
         @Nullable
         RetainedValue value() {
             int slot = position().slot();
-            return slot == SlotTable.NONE ? null : valueAt(slot);
+            return isInRange(slot) ? valueAt(slot) : null;
         }
 
         private SortedSlots.Cursor position() {
@@ -89,9 +121,34 @@ final class RetainedIndex {
         return slots.size();
     }
 
-    /** Returns how much less memory the messages take than if all were decoded. */
+    /** Returns how much less memory the messages take than if all were decoded, and no level had an index. */
     long savedBytes() {
-        return (long) SAVED_BYTES * encoded;
+        long saved = (long) SAVED_BYTES * encoded;
+        for (LevelIndex level : levels.values()) {
+            saved -= level.bytes();
+        }
+        return saved;
+    }
+
+    /** Adds up to {@code max} further topics to the index of a level, and returns their number. */
+    int indexLevel(int number, int max) {
+        LevelIndex level = levels.computeIfAbsent(number, first -> new LevelIndex(number, this::compare));
+        String after = level.indexedThrough();
+        if (after == null) {
+            return 0;
+        }
+        Cursor cursor = new Cursor();
+        cursor.seekAfter(after);
+        for (int count = 0; count < max; count++) {
+            RetainedValue value = cursor.value();
+            if (value == null) {
+                level.complete();
+                return count;
+            }
+            level.extend(value);
+            cursor.next();
+        }
+        return max;
     }
 
     /** Returns the stored value that has the topic of this one, or null. */
@@ -107,6 +164,9 @@ final class RetainedIndex {
         byTopic.add(hashOf(value), slot);
         sorted.add(slot, isAfter(value.topicUtf8()));
         store(slot, value);
+        for (LevelIndex level : levels.values()) {
+            level.added(value);
+        }
     }
 
     /** Replaces a value that this index has returned by another one for the same topic. */
@@ -138,6 +198,9 @@ final class RetainedIndex {
     /** Removes a value that this index has returned. */
     void remove(RetainedValue value) {
         encoded -= saves(value) ? 1 : 0;
+        for (LevelIndex level : levels.values()) {
+            level.removing(value);
+        }
         sorted.remove(isAfter(value.topicUtf8()));
         byTopic.remove(hashOf(value), value.slot);
         slots.remove(value.slot);
@@ -189,14 +252,18 @@ final class RetainedIndex {
 
     /** Compares the topic in a slot with another one in UTF-8. */
     private int compare(int slot, byte[] topic) {
+        return compare(slot, (bytes, from, length) -> TopicOrder.compareUtf8(bytes, from, length, topic));
+    }
+
+    private int compare(int slot, LevelIndex.Comparison comparison) {
         Object stored = slots.get(slot);
         if (stored instanceof byte[] bytes) {
             ByteReader in = RetainedValue.atTopic(bytes);
             int length = in.varInt();
-            return TopicOrder.compareUtf8(bytes, bytes.length - in.remaining(), length, topic);
+            return comparison.of(bytes, bytes.length - in.remaining(), length);
         }
         byte[] decoded = ((RetainedValue) stored).topicUtf8();
-        return TopicOrder.compareUtf8(decoded, 0, decoded.length, topic);
+        return comparison.of(decoded, 0, decoded.length);
     }
 
     private String topicAt(int slot) {

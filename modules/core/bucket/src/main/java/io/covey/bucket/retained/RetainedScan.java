@@ -1,5 +1,6 @@
 package io.covey.bucket.retained;
 
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,11 +22,31 @@ final class RetainedScan {
 
     private final String[] levels;
     private final boolean endsWithHash;
+    /** For each level after a {@code +}, the number of topics that had another name there. */
+    private final int[] misses;
+
     private @Nullable String next = END;
 
     RetainedScan(String filter) {
         levels = filter.split("/", -1);
         endsWithHash = levels[levels.length - 1].equals("#");
+        misses = new int[Math.min(levels.length, RetainedIndex.INDEXED_LEVELS_MAX)];
+    }
+
+    /** Returns the name that the filter requires at a level after a {@code +}, or null. */
+    @Nullable
+    String nameAfterWildcard(int level) {
+        boolean isNamed = level < levels.length && !isWildcard(levels[level]);
+        return isNamed && Arrays.asList(levels).subList(0, level).contains("+") ? levels[level] : null;
+    }
+
+    /** Returns the level at which most topics have failed to match, or -1 if fewer than {@code min} failed there. */
+    int mostMissedLevel(int min) {
+        int most = 0;
+        for (int level = 1; level < misses.length; level++) {
+            most = misses[level] > misses[most] ? level : most;
+        }
+        return misses[most] >= min ? most : -1;
     }
 
     /** Returns the start key of the scan, a lower bound for all matching topics. */
@@ -68,6 +89,9 @@ final class RetainedScan {
             } else {
                 int order = compareLevel(topic, start, end, wanted);
                 if (order != 0) {
+                    if (plusEnd >= 0 && level < misses.length) {
+                        misses[level]++;
+                    }
                     next = order < 0 ? topic.substring(0, start) + wanted : keyAfter(topic, plusEnd);
                     return false;
                 }

@@ -53,6 +53,11 @@ public final class RetainedStore {
      */
     static final int PAGE_STEPS_MAX = 10_000;
 
+    /** A read that skips this many topics at one level adds a slice to that level's {@link LevelIndex}. */
+    private static final int MISSES_FOR_INDEX = 32;
+
+    private static final int INDEX_SLICE_TOPICS = 4_096;
+
     /** Set in a snapshot's version if the topic shapes follow the values. */
     private static final long WITH_SHAPES = 1L << 62;
 
@@ -279,11 +284,21 @@ public final class RetainedStore {
             return EMPTY_PAGE;
         }
         RetainedScan scan = new RetainedScan(read.filter());
+        Result.RetainedPage page = page(scan, read.after(), nowMillis, budget);
+        int level = scan.mostMissedLevel(MISSES_FOR_INDEX);
+        if (level >= 0) {
+            budget.steps += index.indexLevel(level, INDEX_SLICE_TOPICS);
+        }
+        return page;
+    }
+
+    private Result.RetainedPage page(RetainedScan scan, String after, long nowMillis, PageBudget budget) {
         List<Message> page = new ArrayList<>();
-        String last = read.after();
+        String last = after;
         long pageBytes = 0;
         String first = scan.first();
         RetainedIndex.Cursor cursor = index.new Cursor();
+        cursor.narrow(scan);
         if (!last.isEmpty() && TopicOrder.LEVEL_BY_LEVEL.compare(last, first) >= 0) {
             cursor.seekAfter(last);
         } else {

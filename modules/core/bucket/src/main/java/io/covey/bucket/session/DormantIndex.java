@@ -35,6 +35,8 @@ public final class DormantIndex {
         REVIEWED,
         /** It is in an audience, or has messages in a broadcast log. */
         BROADCASTS,
+        /** Its backlog includes withheld messages, which another queue has. */
+        WITHHOLDS,
         /** The spill planner has yet to check it for a read. */
         READ_REQUESTED
     }
@@ -117,6 +119,7 @@ public final class DormantIndex {
         mark(Trait.ON_DISK, slot, spilled != null);
         mark(Trait.REVIEWED, slot, spilled != null && spilled.needsReviews());
         mark(Trait.BROADCASTS, slot, reader != null);
+        mark(Trait.WITHHOLDS, slot, durable.queue().backlog().withholding() != null);
         mark(Trait.READ_REQUESTED, slot, readsRuns || readsLogs);
         savedBytes += savedBy(durable);
         measure(durable);

@@ -6,6 +6,7 @@ import io.covey.routing.RouteFeed;
 import io.covey.routing.RouteTable;
 import io.covey.routing.ShardRoute;
 import io.covey.routing.TopicTrie;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -137,7 +138,30 @@ public final class RouteCounts implements RouteFeed.Origin {
 
     @Override
     public List<ShardRoute> list() {
-        return ShardRoute.ofPartition(filtersAtVersion());
+        return ShardRoute.ofPartition(packed(filtersAtVersion()));
+    }
+
+    /**
+     * Returns the filters as parts of one text. A starting node lists all partitions concurrently, and a string for each
+     * filter would take several times the memory of the dormant sessions.
+     */
+    private static List<String> packed(List<String> filters) {
+        String text = String.join("", filters);
+        int[] starts = new int[filters.size() + 1];
+        for (int i = 0; i < filters.size(); i++) {
+            starts[i + 1] = starts[i] + filters.get(i).length();
+        }
+        return new AbstractList<>() {
+            @Override
+            public String get(int index) {
+                return text.substring(starts[index], starts[index + 1]);
+            }
+
+            @Override
+            public int size() {
+                return starts.length - 1;
+            }
+        };
     }
 
     /** Returns all filters, sorted. Call it after {@link #takeDelta}. */

@@ -40,10 +40,13 @@ public final class SessionIndex {
         return unsorted.isEmpty();
     }
 
-    /** Peeks at the sorted sessions, starting at or after a client id. Valid until the index changes. */
-    public Iterator<SessionState> from(String clientId) {
+    /** A session that is not decoded yet. */
+    public record Entry(int slot, String clientId) {}
+
+    /** Iterates the sorted sessions, starting at or after a client id. Valid until the index changes. */
+    public Iterator<Entry> from(String clientId) {
         return sorted.seek(slot -> sessions.clientIdAt(slot).compareTo(clientId) >= 0).stream()
-                .mapToObj(sessions::peek)
+                .mapToObj(slot -> new Entry(slot, sessions.clientIdAt(slot)))
                 .iterator();
     }
 

@@ -164,8 +164,14 @@ public final class SessionSnapshot {
         return in.varLong();
     }
 
-    /** Reads the subscriptions of a dormant session, which has no connection, will or queue limits. */
+    /** Reads the subscriptions of a dormant session. */
     static List<Subscription> readSubscriptions(ByteReader in) {
+        readDisconnectedAt(in);
+        return ListCodec.read(in, Subscription::read);
+    }
+
+    /** Reads the time of the disconnect of a dormant session, which has no connection, will or queue limits. */
+    static long readDisconnectedAt(ByteReader in) {
         readIncarnation(in);
         in.varLong(); // epoch
         in.varLong(); // ticket
@@ -178,8 +184,8 @@ public final class SessionSnapshot {
         }
         in.varInt(); // window
         in.varLong(); // expiry
-        in.skip(2 * Long.BYTES); // the times of the will and of the disconnect
-        return ListCodec.read(in, Subscription::read);
+        in.skip(Long.BYTES); // the time of the will
+        return in.i64();
     }
 
     /** Reads a session. Unless it is the copy of a dormant one, the caller must add it to the table. */

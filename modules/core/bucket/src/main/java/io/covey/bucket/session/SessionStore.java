@@ -1,6 +1,7 @@
 package io.covey.bucket.session;
 
 import io.covey.bucket.broadcast.Audiences;
+import io.covey.bucket.broadcast.DormantQueueSizes;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.queue.QueueEncoder;
 import io.covey.bucket.queue.SpillIndex;
@@ -238,8 +239,23 @@ public final class SessionStore {
                 : SessionSnapshot.readIncarnation(EncodedSession.reader(stored));
     }
 
+    /** What a search can know about a dormant session without decoding it. */
+    public record Outline(long disconnectedAtMillis, long messagesMax, long bytesMax) {}
+
+    /** Returns the outline of a dormant session, or null if the session is decoded or has withheld messages. */
+    public @Nullable Outline outlineAt(int slot) {
+        if (mayHave(DormantIndex.Trait.WITHHOLDS, slot)) {
+            return null;
+        }
+        DormantQueueSizes sizes = audiences.dormantSizes();
+        return new Outline(
+                SessionSnapshot.readDisconnectedAt(EncodedSession.reader(slots.get(slot))),
+                sizes.messagesMax(slot),
+                sizes.bytesMax(slot));
+    }
+
     /** Returns the subscriptions of a dormant session, without decoding the rest of it. */
-    List<Subscription> subscriptionsAt(int slot) {
+    public List<Subscription> subscriptionsAt(int slot) {
         return SessionSnapshot.readSubscriptions(EncodedSession.reader(slots.get(slot)));
     }
 
@@ -258,7 +274,9 @@ public final class SessionStore {
 
     /** Encodes the idle sessions except the latest. The caller must hold no session, so it runs between batches. */
     public void encodeIdle(long nowMillis) {
-        while (idleItems > memoryAccount.decodedMax()) {
+        // Even a large session stays decoded while it is the latest, because a gateway often reconnects immediately.
+        int keptMin = Math.min(1, memoryAccount.decodedMax());
+        while (idleItems > memoryAccount.decodedMax() && idle.size() > keptMin) {
             SessionState session = idle.remove();
             idleItems -= session.idleItems;
             session.idleItems = 0;

@@ -23,6 +23,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RankedSearchTest {
@@ -143,5 +144,41 @@ class RankedSearchTest {
             }
         }
         return branches.tailMap(from);
+    }
+
+    @Test
+    void aSearchFindsTheSameWhetherOrNotSessionsAreDormant() {
+        Random random = new Random(1);
+        TestBucket dormant = new TestBucket();
+        dormant.owner.keepDecoded(0);
+        for (int i = 0; i < 300; i++) {
+            String clientId = "c" + random.nextInt(1_000_000);
+            int messages = random.nextInt(4);
+            String payload = "m".repeat(1 + random.nextInt(50));
+            for (TestBucket each : List.of(bucket, dormant)) {
+                long epoch = each.connect(clientId).epoch();
+                each.subscribe(clientId, epoch, clientId, QoS.AT_LEAST_ONCE);
+                if (i % 10 > 0) {
+                    each.close(clientId, epoch);
+                }
+                IntStream.range(0, messages).forEach(number -> each.publish(clientId, payload));
+                each.advanceSeconds(i % 2);
+            }
+        }
+
+        for (int round = 0; round < 500; round++) {
+            SessionFilter filter = new SessionFilter(
+                    List.of("*", "c1*", "*7*").get(random.nextInt(3)),
+                    List.of(),
+                    SessionFilter.ConnectionState.values()[random.nextInt(3)],
+                    random.nextBoolean(),
+                    random.nextInt(9) == 0,
+                    random.nextInt(150_000));
+            RankedQuery.Sessions query = new RankedQuery.Sessions(
+                    filter, SessionKey.values()[random.nextInt(SessionKey.values().length)], random.nextBoolean());
+            Result.Ranked found = dormant.runQuietly(new MaintenanceCommand.Rank(query, 10));
+
+            assertThat(found).as("%s", query).isEqualTo(rank(query, 10));
+        }
     }
 }

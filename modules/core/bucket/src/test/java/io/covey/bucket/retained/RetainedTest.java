@@ -13,7 +13,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import org.junit.jupiter.api.Test;
@@ -317,5 +320,31 @@ class RetainedTest {
             path.append(kind <= 2 ? "+" : levels[random.nextInt(levels.length)]);
         }
         return path.toString();
+    }
+
+    @Test
+    void aNameAfterAWildcardIsFoundWhileItsIndexIsBuiltAndTopicsChange() {
+        Random random = new Random(SEED);
+        Set<String> topics = new TreeSet<>(TopicOrder.LEVEL_BY_LEVEL);
+        for (int step = 0; step < 40_000; step++) {
+            String topic = "s/" + random.nextInt(400)
+                    + List.of("", "/", "/d" + random.nextInt(40), "/温" + random.nextInt(3))
+                            .get(Math.min(random.nextInt(12), 2 + random.nextInt(2)))
+                    + (random.nextBoolean() ? "" : "/" + random.nextInt(2));
+            boolean deletes = random.nextInt(5) == 0;
+            bucket.runQuietly(new Command.StoreRetained(
+                    bucket.message(topic, deletes ? "" : "1", QoS.AT_LEAST_ONCE, true, Message.NEVER), null));
+            boolean unused = deletes ? topics.remove(topic) : topics.add(topic);
+            if (step > 25_000 && step % 100 == 0) {
+                String filter = List.of("s/+/d7", "+/+/d7/#", "s/+/温1/+", "s/+/", "s/+/none", "+/7/+/1", "+/+/+/0")
+                        .get(random.nextInt(7));
+                assertThat(read(filter))
+                        .as(filter)
+                        .isEqualTo(topics.stream()
+                                .filter(each -> TopicFilters.matches(filter, each))
+                                .map(each -> each + "=1")
+                                .toList());
+            }
+        }
     }
 }
