@@ -54,6 +54,8 @@ public final class Configuration {
 
     private static final Pattern LIST_SEPARATOR = Pattern.compile("(?<!\\\\),");
 
+    private static final Pattern LINE_SEPARATOR = Pattern.compile("[;\\n\\r]");
+
     private final SortedMap<String, Value> values;
     private final List<String> warnings;
 
@@ -74,14 +76,14 @@ public final class Configuration {
 
     /** Returns a copy with these values, which must be valid, and which the given source has imposed. */
     public Configuration with(Map<String, String> imposed, String source) {
-        Map<String, Value> all = new TreeMap<>(values);
+        SortedMap<String, Value> all = new TreeMap<>(values);
         imposed.forEach((key, text) -> all.put(key, new Value(text, source)));
         return new Configuration(all, warnings, overriding);
     }
 
     /** Returns a copy in which the given keys are as in another configuration, or absent if that lacks them. */
     public Configuration withValuesOf(Configuration other, Set<String> keys) {
-        Map<String, Value> all = new TreeMap<>(values);
+        SortedMap<String, Value> all = new TreeMap<>(values);
         keys.forEach(key -> all.compute(key, (same, value) -> other.values.get(key)));
         return new Configuration(all, warnings, overriding);
     }
@@ -159,7 +161,7 @@ public final class Configuration {
 
     /** Returns the non-empty items of a list that is separated by semicolons or newlines. */
     List<String> lines(String key) {
-        return Pattern.compile("[;\\n\\r]")
+        return LINE_SEPARATOR
                 .splitAsStream(text(key))
                 .map(TextFile::strip)
                 .filter(line -> !line.isEmpty())
@@ -184,7 +186,9 @@ public final class Configuration {
 
     /** Returns the names of the entries in a section such as {@code listeners} or {@code bridges}. */
     public SortedSet<String> names(String section) {
-        return names(section, values.keySet());
+        return names(
+                section,
+                values.subMap(section + '.', section + (char) ('.' + 1)).keySet());
     }
 
     static SortedSet<String> names(String section, Set<String> keys) {
@@ -363,7 +367,7 @@ public final class Configuration {
 
     /** Returns a copy without the keys of an entry, such as {@code listeners.web}. */
     public Configuration without(String entry) {
-        Map<String, Value> all = new TreeMap<>(values);
+        SortedMap<String, Value> all = new TreeMap<>(values);
         all.keySet().removeIf(key -> key.startsWith(entry + "."));
         return new Configuration(all, warnings, overriding);
     }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -395,10 +396,13 @@ public final class ConfigurationLoader {
                 .findFirst()
                 .ifPresent(key -> values.putIfAbsent(
                         AccessKeys.OPEN_EVENTS.name(), new Value("false", DEFAULT + " with " + key)));
+        Map<String, Set<String>> names = new HashMap<>();
+        Settings.NAMED.forEach(section -> names.put(section, Configuration.names(section, values.keySet())));
         for (Setting setting : Settings.ALL) {
             String section = setting.key().substring(0, setting.key().indexOf('.'));
-            if (Settings.NAMED.contains(section)) {
-                for (String name : Configuration.names(section, values.keySet())) {
+            Set<String> named = names.get(section);
+            if (named != null) {
+                for (String name : named) {
                     fillDefault(setting.key().replace("*", name), setting);
                 }
             } else {

@@ -1,5 +1,6 @@
 package io.covey.config;
 
+import java.util.Map;
 import java.util.Optional;
 
 /** Derives the memory limits for stored data from the configuration and the heap size. */
@@ -18,6 +19,14 @@ public final class MemoryLimits {
      * partitions. A larger share would not leave enough heap for the copies that a migration makes.
      */
     private static final int NODE_BYTES_PER_BUCKET_BYTE = 8;
+
+    private static final int OVERRIDES_DIVISOR = 12;
+
+    // The heap for the parts of overrides. A change has the old and the new configuration in memory.
+    private static final long KEY_BYTES = 500;
+    private static final long ITEM_BYTES = 800;
+    private static final long LEVEL_BYTES = 256;
+    private static final long CHARACTER_BYTES = 8;
 
     private MemoryLimits() {}
 
@@ -53,5 +62,36 @@ public final class MemoryLimits {
                         + configuration.source(MqttKeys.BUCKET_BYTES) + ") is more than a snapshot can hold, using "
                         + BUCKET_BYTES_MAX
                         + "; for more capacity, raise cluster.partitions (docs/guides/operate/backup.md)");
+    }
+
+    /**
+     * Rejects runtime overrides that would grow beyond their share of the heap. Those that are stored always apply.
+     *
+     * @param before the stored overrides
+     * @param after the overrides after a change
+     */
+    public static void checkOverrides(Map<String, String> before, Map<String, String> after, long heapBytes) {
+        long needed = bytesOf(after);
+        if (needed > heapBytes / OVERRIDES_DIVISOR && needed > bytesOf(before)) {
+            throw new ConfigurationException("the runtime overrides would need about " + (needed >> 20)
+                    + " MiB of heap, and this node allows " + (heapBytes / OVERRIDES_DIVISOR >> 20)
+                    + " MiB; remove sinks, groups, tenants or rules, or raise the heap of all nodes");
+        }
+    }
+
+    /** Estimates the heap for overrides: a few copies of each text, its parsed rules, and all keys of each named entry. */
+    private static long bytesOf(Map<String, String> overrides) {
+        long bytes = 0;
+        for (String value : overrides.values()) {
+            bytes += value.chars()
+                    .mapToLong(c -> ";,\n".indexOf(c) >= 0 ? ITEM_BYTES : c == '/' ? LEVEL_BYTES : CHARACTER_BYTES)
+                    .sum();
+        }
+        return bytes
+                + overrides.keySet().stream()
+                        .map(Configuration::entryOf)
+                        .distinct()
+                        .mapToLong(entry -> KEY_BYTES * Settings.keysPerEntry(entry))
+                        .sum();
     }
 }

@@ -18,7 +18,9 @@ public final class MqttKeys {
             .integer(1024, 1, 65_535);
 
     public static final Key<Integer> MAX_INFLIGHT = KEYS.define("mqtt.max-inflight")
-            .describe("maximum number of unacknowledged messages sent to one MQTT 3 client")
+            .describe(
+                    "maximum number of unacknowledged messages sent to one MQTT 3 client; unless it is set, it grows to 16,384"
+                            + " while the client acknowledges promptly")
             .knownAs("mqtt.max_inflight", "", "max_inflight_messages")
             .inVerneMq("max_inflight_messages")
             .reloadable()

@@ -36,8 +36,8 @@ public final class OptionSection {
         this.configuration = configuration;
         this.anchor = anchor;
         this.prefix = Configuration.entryOf(anchor.name()) + ".options.";
-        for (String key : configuration.keys()) {
-            if (key.startsWith(prefix) && !configuration.text(key).isEmpty()) {
+        for (String key : configuration.section(prefix).keySet()) {
+            if (!configuration.text(key).isEmpty()) {
                 keys.add(key.substring(prefix.length()));
             }
         }

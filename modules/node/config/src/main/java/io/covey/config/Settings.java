@@ -1,6 +1,7 @@
 package io.covey.config;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -48,12 +49,25 @@ final class Settings {
             .flatMap(group -> group.settings().stream())
             .toList();
 
+    private static final Map<String, Setting> BY_KEY =
+            ALL.stream().collect(Collectors.toMap(Setting::key, setting -> setting));
+
     /** The sections that contain named entries, such as {@code listeners}. */
     static final Set<String> NAMED = ALL.stream()
             .map(Setting::key)
             .filter(key -> key.indexOf('*') >= 0)
             .map(key -> key.substring(0, key.indexOf('.')))
             .collect(Collectors.toUnmodifiableSet());
+
+    private static final Map<String, Long> KEYS_BY_SECTION = ALL.stream()
+            .map(Setting::key)
+            .filter(key -> key.indexOf('*') >= 0)
+            .collect(Collectors.groupingBy(Configuration::entryOf, Collectors.counting()));
+
+    /** Returns how many keys an entry such as {@code sinks.alarms} has, or 1 if it is not a named one. */
+    static long keysPerEntry(String entry) {
+        return KEYS_BY_SECTION.getOrDefault(entry.substring(0, entry.indexOf('.') + 1) + "*", 1L);
+    }
 
     /** Returns how a running node applies changes to this key. */
     static Setting.Reloading reloadingOf(String key) {
@@ -70,12 +84,13 @@ final class Settings {
 
     /** Returns the definition of a key, or null if the key is unknown. */
     static @Nullable Setting find(String key) {
-        for (Setting setting : ALL) {
-            if (setting.covers(key)) {
-                return setting;
-            }
+        Setting setting = BY_KEY.get(key);
+        int name = key.indexOf('.') + 1;
+        int nameEnd = key.indexOf('.', name);
+        if (setting == null && nameEnd > 0) {
+            setting = BY_KEY.get(key.substring(0, name) + "*" + key.substring(nameEnd));
         }
-        return OptionSection.find(key);
+        return setting != null && setting.covers(key) ? setting : OptionSection.find(key);
     }
 
     /**

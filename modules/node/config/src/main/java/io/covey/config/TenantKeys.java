@@ -31,7 +31,8 @@ public final class TenantKeys {
             .list("");
 
     public static final Key<Integer> METRICS_TENANTS = KEYS.define("tenancy.metrics-tenants")
-            .describe("how many tenants have their own metrics; those nearest to a quota come first")
+            .describe(
+                    "how many tenants have their own metrics: the gauges of those nearest to a quota, and the counters of the first ones with traffic")
             .reloadable()
             .integer(100, 0, 10_000);
 

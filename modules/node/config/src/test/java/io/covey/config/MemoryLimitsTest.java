@@ -3,8 +3,11 @@ package io.covey.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -41,5 +44,19 @@ class MemoryLimitsTest {
         assertThatThrownBy(() -> MemoryLimits.bucketBytes(with("mqtt.bucket.bytes=64")))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContainingAll("mqtt.bucket.bytes", "64", "at least 1048576");
+    }
+
+    @Test
+    void overridesMayExceedTheirShareOfTheHeapOnlyWhileTheyShrink() {
+        Map<String, String> many = IntStream.range(0, 5_000)
+                .boxed()
+                .collect(Collectors.toMap(i -> "sinks.s" + i + ".type", i -> "republish"));
+        Map<String, String> fewer = new HashMap<>(many);
+        fewer.remove("sinks.s0.type");
+
+        assertThatThrownBy(() -> MemoryLimits.checkOverrides(fewer, many, 128 << 20))
+                .hasMessageContaining("this node allows 10 MiB");
+        MemoryLimits.checkOverrides(many, fewer, 128 << 20);
+        MemoryLimits.checkOverrides(Map.of(), many, 4L << 30);
     }
 }
