@@ -247,7 +247,17 @@ final class Shard implements ShardLifecycle {
         DispatchedWills dispatchedWills = new DispatchedWills(loop, channels, recent);
         BroadcastThrottle broadcasts = new BroadcastThrottle(loop, status, channels, events, lanes.count());
         FanOut fanOut = new FanOut(
-                routes, lanes, channels, local, shared, spread, hints, sinkAppends, dispatchedWills, broadcasts);
+                routes,
+                lanes,
+                channels,
+                local,
+                shared,
+                spread,
+                hints,
+                sinkAppends,
+                dispatchedWills,
+                broadcasts,
+                memory);
         SlowConsumerThrottle throttle = new SlowConsumerThrottle(loop, status, events);
         this.slowConsumers = new SlowConsumers(self, loop, status, link, channels, throttle);
         PublishPath path = new PublishPath(clock, routes, retainedWrites, broadcasts, throttle, fanOut);

@@ -29,6 +29,7 @@ public final class TestSettings {
     public long unreadBytesMax = 16 << 20;
     public QueueOverflow queueOverflow = QueueOverflow.REFUSE;
     public SessionSettings.RateLimit refusedBeyond = SessionSettings.RateLimit.UNLIMITED;
+    public boolean growsForV3 = true;
     public int pendingPublishesMax = 1024;
     public long pendingPublishBytesMax = 4 << 20;
     public String responseInformation = "";
@@ -44,7 +45,7 @@ public final class TestSettings {
                         maximumPacketBytes, clientIdBytesMax, topicBytesMax, topicLevelsMax, payloadFormatChecked),
                 new SessionSettings.TopicAliases(topicAliasMaximum, topicAliasesOut, topicAliasCharactersMax),
                 new SessionSettings.InFlight(
-                        receiveMaximum, receiveMaximumOfV3, pendingPublishesMax, pendingPublishBytesMax),
+                        receiveMaximum, receiveMaximumOfV3, growsForV3, pendingPublishesMax, pendingPublishBytesMax),
                 refusedBeyond,
                 new SessionSettings.QueueSettings(
                         transientQueueMessagesMax, transientQueueBytesMax, unreadBytesMax, queueOverflow),

@@ -5,6 +5,7 @@ import io.covey.protocol.QoS;
 import java.util.IdentityHashMap;
 import java.util.Objects;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Measures the messages that a shard's connections buffer. Each counts once, however many clients it waits for. */
 final class BufferedMessages {
@@ -14,6 +15,9 @@ final class BufferedMessages {
     /** The slot in {@link #references}, and the parts of a message that its own estimate omits. */
     private static final int MESSAGE_BYTES = 48;
 
+    /** A message up to this size enters {@link #references} only with its second receiver, or else counts twice. */
+    private static final int SMALL_BYTES_MAX = 512;
+
     private static final int KEPT_TABLE_MAX = 4_096;
 
     private final long unreadBytesMax;
@@ -21,6 +25,9 @@ final class BufferedMessages {
 
     /** The reference count of each message, or of its payload if that is large, since several messages can share one. */
     private IdentityHashMap<Object, Integer> references = new IdentityHashMap<>();
+
+    /** The latest small message, while it has one reference. A second receiver follows the first immediately. */
+    private @Nullable Message latest;
 
     private boolean grown;
     private long unreadBytes;
@@ -40,7 +47,18 @@ final class BufferedMessages {
     }
 
     /** Adds a reference, and returns the bytes that it adds. */
+    @SuppressWarnings("ReferenceEquality")
     long add(Message message) {
+        if (message == latest) {
+            latest = null;
+            references.put(message, 2);
+            grown |= references.size() > KEPT_TABLE_MAX;
+            return REFERENCE_BYTES;
+        }
+        if (isUnshared(message)) {
+            latest = message;
+            return unsharedBytes(message);
+        }
         Integer before = references.put(key(message), 1);
         if (before != null) {
             references.put(key(message), before + 1);
@@ -52,6 +70,10 @@ final class BufferedMessages {
 
     /** Removes a reference, and returns the bytes that it frees. */
     long remove(Message message) {
+        latest = null;
+        if (isUnshared(message)) {
+            return unsharedBytes(message);
+        }
         int before = Objects.requireNonNull(references.remove(key(message)), "the message is not held");
         if (before > 1) {
             references.put(key(message), before - 1);
@@ -62,6 +84,12 @@ final class BufferedMessages {
             grown = false;
         }
         return count(message, -1);
+    }
+
+    private boolean isUnshared(Message message) {
+        return message.sizeBytes() <= SMALL_BYTES_MAX
+                && message.qos() != QoS.AT_MOST_ONCE
+                && (references.isEmpty() || !references.containsKey(message));
     }
 
     private long count(Message message, int by) {

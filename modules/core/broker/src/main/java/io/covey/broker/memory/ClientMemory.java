@@ -81,6 +81,19 @@ public final class ClientMemory {
         return shard.account().admits(MemoryKind.SUBSCRIPTIONS, bytes <= MemoryShare.SESSION_SUBSCRIPTION_BYTES);
     }
 
+    /**
+     * Reserves memory for the new subscriptions of one SUBSCRIBE, or returns false. Other checks see only what has been
+     * added, so a large packet could otherwise exceed the limit by its whole size.
+     */
+    public boolean tryReserve(long bytes) {
+        return shard.account().admitsGrowth(bytes) && shard.tryReserve(bytes);
+    }
+
+    /** Ends a reservation, since the subscriptions count by themselves now. */
+    public void releaseReserved(long bytes) {
+        shard.releaseReserved(bytes);
+    }
+
     /** Returns whether the operator prefers dropping data to rejecting publishers. */
     public boolean prefersDropping() {
         return shard.account().stored().evicts();

@@ -14,7 +14,7 @@ public enum MemoryKind {
     QUEUES,
     /** What connections hold outside the buckets, mostly messages that wait for their clients, and cached births. */
     BUFFERS,
-    /** Publishes and records of sources that are not stored yet. */
+    /** Publishes and records of sources that are not stored yet, and large requests in flight. */
     INCOMING;
 
     /** The long-lived kinds, which can neither spill nor be dropped. */

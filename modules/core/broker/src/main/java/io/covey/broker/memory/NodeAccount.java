@@ -1,6 +1,7 @@
 package io.covey.broker.memory;
 
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
@@ -28,6 +29,7 @@ public final class NodeAccount {
     private final long limit;
     private final long bytesMax;
     private final StoredMemory stored;
+    private final AtomicLong requestBytes = new AtomicLong();
     private volatile List<ShardMemory> shards = List.of();
     private volatile LongSupplier sourceBytes = () -> 0;
     private volatile LongSupplier routeBytes = () -> 0;
@@ -53,6 +55,33 @@ public final class NodeAccount {
     /** Adds the records that sources have buffered. The supplier must not block. */
     public void measureSources(LongSupplier bytes) {
         sourceBytes = bytes;
+    }
+
+    /** Charges or releases the memory of requests to the management port, and of large SUBSCRIBEs. */
+    public void addRequestBytes(long added) {
+        requestBytes.addAndGet(added);
+    }
+
+    /** Returns what such requests may hold on an otherwise empty node. */
+    public long requestBytesMax() {
+        return forRequests(bytesMax);
+    }
+
+    /** Returns how much more such requests may hold now. */
+    public long freeForRequests() {
+        long held = requestBytes.get();
+        return forRequests(Math.max(workingBytes(), bytesMax - bytes() + held)) - held;
+    }
+
+    /** Returns whether long-lived state can grow by this much in one step, and by what all pending requests may add. */
+    boolean admitsGrowth(long added) {
+        long state = MemoryKind.STATE.stream().mapToLong(this::bytes).sum();
+        return state + requestBytes.get() + added <= limit;
+    }
+
+    /** Leaves a quarter of the free memory to the clients' traffic. */
+    private static long forRequests(long freeBytes) {
+        return freeBytes / 4 * 3;
     }
 
     /** Adds the route table. The supplier must not block. */
@@ -84,7 +113,7 @@ public final class NodeAccount {
 
     /** Returns the use of a kind outside the replicas and the route table. */
     public long unstoredBytes(MemoryKind kind) {
-        long bytes = kind == MemoryKind.INCOMING ? sourceBytes.getAsLong() : 0;
+        long bytes = kind == MemoryKind.INCOMING ? sourceBytes.getAsLong() + requestBytes.get() : 0;
 
         List<ShardMemory> all = shards;
         for (int i = 0; i < all.size(); i++) {

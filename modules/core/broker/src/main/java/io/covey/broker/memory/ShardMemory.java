@@ -131,6 +131,17 @@ public final class ShardMemory {
         }
     }
 
+    /** Reserves memory for what one packet is about to add, which other checks would see too late, or returns false. */
+    public boolean tryReserve(long bytes) {
+        boolean admitted = bytes <= account.freeForRequests();
+        account.addRequestBytes(admitted ? bytes : 0);
+        return admitted;
+    }
+
+    public void releaseReserved(long bytes) {
+        account.addRequestBytes(-bytes);
+    }
+
     void addIncoming(long added) {
         incomingBytes += added;
         if ((incomingBytes & -STEP_BYTES) != sharedIncomingBytes) {

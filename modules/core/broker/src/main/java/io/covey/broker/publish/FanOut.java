@@ -6,6 +6,7 @@ import io.covey.broker.lane.Lane;
 import io.covey.broker.lane.Lanes;
 import io.covey.broker.link.Channels;
 import io.covey.broker.link.ShardMessage;
+import io.covey.broker.memory.ShardMemory;
 import io.covey.broker.runtime.BackPressureSource;
 import io.covey.broker.shared.SharedAppends;
 import io.covey.broker.shared.SharedFanOut;
@@ -13,6 +14,7 @@ import io.covey.broker.spi.MessageSource;
 import io.covey.broker.tenant.Remainder;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.QuotaReason;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.routing.ShardAddress;
@@ -26,6 +28,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FanOut {
 
+    /** Fewer copies of a message for groups fit the reserve of the memory account. */
+    private static final long UNRESERVED_BYTES_MAX = 1 << 20;
+
+    /** A group's entry of a message. A large payload is shared. */
+    private static final int ENTRY_BYTES = 128;
+
     private final RouteCache routes;
     private final Lanes lanes;
     private final Channels channels;
@@ -36,6 +44,7 @@ public final class FanOut {
     private final Sinks sinks;
     private final DispatchedWills wills;
     private final BroadcastThrottle broadcasts;
+    private final ShardMemory memory;
 
     /** Appends the output of rules to the queues of sinks. */
     public interface Sinks {
@@ -58,7 +67,9 @@ public final class FanOut {
             HintRouter hints,
             Sinks sinks,
             DispatchedWills wills,
-            BroadcastThrottle broadcasts) {
+            BroadcastThrottle broadcasts,
+            ShardMemory memory) {
+        this.memory = memory;
         this.routes = routes;
         this.lanes = lanes;
         this.channels = channels;
@@ -78,6 +89,10 @@ public final class FanOut {
      */
     @Nullable
     BackPressureSource start(Publication publication, RouteCache.Destinations to, long nowMillis) {
+        if (!to.shared().isEmpty() && !reserveCopies(publication, to.shared().size())) {
+            publication.reject(QuotaReason.NODE);
+            return null;
+        }
         BackPressureSource congested = sinks.start(publication);
         if (publication.refused != null && publication.message.qos() != QoS.AT_MOST_ONCE) {
             return null; // a full sink: the publisher retries, so no one gets it now
@@ -100,6 +115,18 @@ public final class FanOut {
             congested = either(congested, toShards(publication, to.others()));
         }
         return to.shared().isEmpty() ? congested : either(congested, toGroups(publication, to, appends));
+    }
+
+    /** Each group queues and counts its own copy, so one message to thousands could exceed the memory limit many times. */
+    private boolean reserveCopies(Publication publication, int groups) {
+        Message message = publication.message;
+        long bytes = (long) groups * (ENTRY_BYTES + (Message.isLarge(message.payload()) ? 0 : message.sizeBytes()));
+        if (bytes <= UNRESERVED_BYTES_MAX || message.qos() == QoS.AT_MOST_ONCE) {
+            return true;
+        }
+        boolean reserved = memory.tryReserve(bytes); // [bounded resources]
+        publication.releaseCopies = reserved ? () -> memory.releaseReserved(bytes) : null;
+        return reserved;
     }
 
     private static @Nullable BackPressureSource either(

@@ -89,6 +89,10 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
     /** Set while a window counts this broadcast. */
     BroadcastThrottle.@Nullable Broadcast broadcast;
 
+    /** Set while memory is reserved for the copies of many groups. */
+    @Nullable
+    Runnable releaseCopies;
+
     // What a connection records.
     long startedMicros;
     /** Whether a bucket had numbered this QoS 2 or REST publish before. */
@@ -339,6 +343,10 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
             }
         }
         stage = Stage.FINISHED;
+        if (releaseCopies != null) {
+            releaseCopies.run();
+            releaseCopies = null;
+        }
         BroadcastThrottle.Broadcast counted = broadcast;
         broadcast = null;
         try {

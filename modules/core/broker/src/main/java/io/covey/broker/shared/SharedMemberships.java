@@ -13,6 +13,7 @@ import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.Subscription;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,12 @@ public final class SharedMemberships {
     /** How often a client asks a group without an owner, while it waits for such a member. */
     private static final int OWNER_CHECKS_MAX = 5;
 
+    /** With more active subscriptions, one pass over them serves many events, and takes a bounded share of the time. */
+    private static final int IMMEDIATE_PUMP_MAX = 64;
+
+    /** Such passes are a microsecond apart for every few subscriptions, which is several times their duration. */
+    private static final int SUBSCRIPTIONS_PER_MICRO = 8;
+
     private final GroupMember connection;
     private final GroupCommands groups;
     private final GroupConsumers shard;
@@ -47,6 +54,7 @@ public final class SharedMemberships {
     private List<GroupConsumer> active = List.of();
 
     private boolean pumping;
+    private boolean isPumpScheduled;
     private boolean awaitsOwners;
     /** Allocated on first use. */
     private @Nullable ConnectionLoans loans;
@@ -61,9 +69,14 @@ public final class SharedMemberships {
 
     /** Notifies a resumed session's groups that the client is online, and how many messages it has completed. */
     public void present(List<Subscription> subscriptions, List<Result.ShareProgress> shares) {
+        Map<String, Long> completed = shares.isEmpty() ? Map.of() : new HashMap<>();
+        for (Result.ShareProgress share : shares) {
+            completed.put(share.filter(), share.completed());
+        }
         for (Subscription subscription : subscriptions) {
             if (TopicFilters.isShared(subscription.filter())) {
-                join(subscription, completed(subscription.filter(), shares), false, withdrawIfForeign(subscription));
+                long count = completed.getOrDefault(subscription.filter(), UNKNOWN);
+                join(subscription, count, false, withdrawIfForeign(subscription));
             }
         }
     }
@@ -100,15 +113,6 @@ public final class SharedMemberships {
         if (!loans().isEmpty()) {
             requestTick();
         }
-    }
-
-    private static long completed(String filter, List<Result.ShareProgress> shares) {
-        for (Result.ShareProgress share : shares) {
-            if (share.filter().equals(filter)) {
-                return share.completed();
-            }
-        }
-        return UNKNOWN;
     }
 
     /** Returns whether a subscription is to a group that the client may join only if {@link #checkOwner} agrees. */
@@ -280,6 +284,18 @@ public final class SharedMemberships {
 
     /** Sends the lent messages that the client can take now. Call it whenever it may have gained capacity. */
     public void pump() {
+        if (active.size() <= IMMEDIATE_PUMP_MAX) {
+            pumpNow();
+        } else if (!isPumpScheduled) {
+            isPumpScheduled = true;
+            shard.loop.schedule(active.size() / SUBSCRIPTIONS_PER_MICRO, () -> {
+                isPumpScheduled = false;
+                pumpNow();
+            });
+        }
+    }
+
+    private void pumpNow() {
         LentDeliveries client = active.isEmpty() || pumping ? null : connection.lent();
         if (client != null) {
             pump(client);

@@ -14,8 +14,11 @@ import io.covey.protocol.ReasonCode;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.Subscription;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +31,9 @@ public final class ConnectionSubscriptions {
     /** With more subscriptions than this, every topic counts as matching one. */
     private static final int MATCHED_FILTERS_MAX = 1_024;
 
+    /** A smaller SUBSCRIBE reserves no memory. */
+    private static final int UNRESERVED_BYTES_MAX = 64 << 10;
+
     private final SubscribingClient connection;
     final EventLoop loop;
     private final ShardSubscriptions table;
@@ -36,6 +42,9 @@ public final class ConnectionSubscriptions {
     private final PublishPipeline pipeline;
     /** Mutable only while a SUBSCRIBE is in flight, to save memory per connection. */
     private List<SubscribeFlow> flows = List.of();
+
+    /** The memory that each large SUBSCRIBE has reserved until its SUBACK, by Packet Identifier. */
+    private Map<Integer, Long> reserved = Map.of();
 
     /** Null while no SUBSCRIBE is in flight. */
     private @Nullable StaleRetainedFilter newer;
@@ -101,9 +110,40 @@ public final class ConnectionSubscriptions {
     }
 
     public void subscribe(int packetId, List<Subscription> wanted) {
+        long bytes = table.peakBytes(connection, wanted);
+        if (bytes > UNRESERVED_BYTES_MAX && !reserve(packetId, bytes)) {
+            table.reportRejected(connection, wanted.get(0));
+            List<ReasonCode> reasons = Collections.nCopies(wanted.size(), ReasonCode.QUOTA_EXCEEDED);
+            loop.atEndOfTurn(() -> subscribed(packetId, reasons));
+            return;
+        }
         pipeline.request(
                 () -> begin(packetId, wanted),
                 () -> isSubscribing(wanted.stream().map(Subscription::filter).toList()));
+    }
+
+    private boolean reserve(int packetId, long bytes) {
+        if (!connection.memory().tryReserve(bytes)) {
+            return false;
+        }
+        if (connection.session().isOpen()) {
+            reserved = reserved.isEmpty() ? new HashMap<>() : reserved;
+            reserved.merge(packetId, bytes, Long::sum);
+        } else {
+            connection.memory().releaseReserved(bytes); // no SUBACK will follow
+        }
+        return true;
+    }
+
+    /** Sends the SUBACK. */
+    void subscribed(int packetId, List<ReasonCode> reasons) {
+        Long bytes = reserved.isEmpty() ? null : reserved.remove(packetId);
+        if (bytes != null) {
+            connection.memory().releaseReserved(bytes);
+        }
+        if (connection.session().isOpen()) {
+            connection.subscribed(packetId, reasons);
+        }
     }
 
     private void begin(int packetId, List<Subscription> wanted) {
@@ -380,6 +420,8 @@ public final class ConnectionSubscriptions {
     public void close() {
         releaseHeld();
         flows.forEach(SubscribeFlow::releaseMemory);
+        reserved.values().forEach(connection.memory()::releaseReserved);
+        reserved = Map.of();
         table.removeAll(connection);
         table.announceRoutes(null);
         flows.forEach(flow -> flow.barrier.release());

@@ -15,6 +15,7 @@ import io.covey.control.EventLoop;
 import io.covey.control.RouteAnnouncer;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
+import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.LocalSubscriptions;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.ShardRoute;
@@ -29,6 +30,12 @@ import org.jspecify.annotations.Nullable;
  * shard's event loop.
  */
 public final class ShardSubscriptions {
+
+    /** What a membership takes on its shard in addition to the subscription: its feed, queues and timers. */
+    private static final int MEMBERSHIP_BYTES = 1_200;
+
+    /** A new subscription has a route, its part of the request, and a copy in its bucket. */
+    private static final int PEAK_FACTOR = 3;
 
     private final ShardAddress self;
     private final EventLoop loop;
@@ -95,6 +102,19 @@ public final class ShardSubscriptions {
         return fitting;
     }
 
+    /** Estimates the most heap that the new ones of these subscriptions take until their SUBACK. */
+    long peakBytes(SubscribingClient connection, List<Subscription> wanted) {
+        long bytes = 0;
+        for (Subscription each : wanted) {
+            bytes += subscription(connection, each.filter()) == null ? PEAK_FACTOR * heapBytes(each.filter()) : 0;
+        }
+        return bytes;
+    }
+
+    private static long heapBytes(String filter) {
+        return LocalSubscriptions.bytesOf(filter) + (TopicFilters.isShared(filter) ? MEMBERSHIP_BYTES : 0);
+    }
+
     /** Returns whether a persistent session records how far its retained messages are queued. Only a client's does. */
     boolean keepsCursors(SubscribingClient connection) {
         return connection.persistent()
@@ -119,7 +139,7 @@ public final class ShardSubscriptions {
     /** Adds or replaces a subscription, and returns whether it existed. */
     boolean add(SubscribingClient connection, Subscription subscription) {
         boolean existed = subscriptions.add(connection, subscription);
-        connection.memory().addSubscriptions(existed ? 0 : LocalSubscriptions.bytesOf(subscription.filter()));
+        connection.memory().addSubscriptions(existed ? 0 : heapBytes(subscription.filter()));
         if (subscription.qos() == QoS.AT_MOST_ONCE && isDeclaredGroup.test(subscription.filter())) {
             events.joinedAtQos0(connection.clientId(), subscription.filter());
         }
@@ -139,7 +159,7 @@ public final class ShardSubscriptions {
             eventReports.unsubscribing(connection.session(), subscription(connection, filter));
         }
         boolean existed = subscriptions.remove(connection, filter);
-        connection.memory().addSubscriptions(existed ? -LocalSubscriptions.bytesOf(filter) : 0);
+        connection.memory().addSubscriptions(existed ? -heapBytes(filter) : 0);
         LocalTenant tenant = existed ? tenants.of(connection.clientId()) : null;
         if (tenant != null) {
             tenant.unsubscribed(1, connection.persistent());

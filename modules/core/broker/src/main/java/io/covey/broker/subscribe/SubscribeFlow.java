@@ -259,7 +259,7 @@ final class SubscribeFlow implements RetainedSearch.Listener {
         } else if (result instanceof Result.QuotaExceeded) {
             subscriptions.forEach(subscription -> memberships.leave(subscription.filter()));
             subscriptions.stream().limit(1).forEach(first -> table.reportRejected(connection, first));
-            connection.subscribed(packetId, Collections.nCopies(requested.size(), ReasonCode.QUOTA_EXCEEDED));
+            owner.subscribed(packetId, Collections.nCopies(requested.size(), ReasonCode.QUOTA_EXCEEDED));
             owner.done(this);
         } else {
             connection.session().superseded();
@@ -402,7 +402,7 @@ final class SubscribeFlow implements RetainedSearch.Listener {
             if (!refused.isEmpty()) {
                 owner.withdraw(List.copyOf(refused.keySet()));
             }
-            connection.subscribed(packetId, reasons());
+            owner.subscribed(packetId, reasons());
             beforeAnswer.forEach(connection::enqueued);
             beforeAnswer.clear();
         }

@@ -5,15 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.covey.broker.TestClient;
 import io.covey.broker.TestCluster;
 import io.covey.bucket.model.DropReason;
+import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.ConnAck;
 import io.covey.protocol.packet.PingReq;
+import io.covey.protocol.packet.PubAck;
+import io.covey.protocol.packet.SubAck;
+import io.covey.protocol.packet.Subscribe;
+import io.covey.protocol.packet.SubscriptionRequest;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -271,5 +277,50 @@ class NodeAccountTest {
             cluster.time.pass(20);
             assertThat(account.bytes()).isLessThanOrEqualTo(account.bytesMax());
         }
+    }
+
+    private TestClient inGroups(int count) {
+        TestClient member = node.client().connect("member", true, 0);
+        for (int i = 0; i < count; i++) {
+            member.subscribe("$share/g" + i + "/jobs", QOS);
+        }
+        cluster.time.pass(100);
+        return member;
+    }
+
+    @Test
+    void aMessageIsRejectedIfItsCopiesForAllGroupsWouldNotFit() {
+        TestClient member = inGroups(200);
+        TestClient publisher = node.client().connect("publisher", true, 0);
+
+        publisher.publish("jobs", "x".repeat(50_000), QOS, false);
+        publisher.publish("jobs", "x".repeat(6_000), QOS, false);
+        cluster.time.pass(1_000);
+
+        assertThat(publisher.all(PubAck.class))
+                .extracting(PubAck::reason)
+                .containsExactly(ReasonCode.QUOTA_EXCEEDED, ReasonCode.SUCCESS);
+        assertThat(member.deliveries).hasSize(200);
+        assertThat(account.bytes(MemoryKind.INCOMING)).isZero();
+    }
+
+    @Test
+    void aSubscribeIsRejectedAsAWholeIfItWouldNotFit() {
+        TestClient client = node.client().connect("greedy", true, 0);
+
+        for (int count : List.of(10_000, 500)) {
+            client.packet(new Subscribe(
+                    count,
+                    Properties.EMPTY,
+                    IntStream.range(0, count)
+                            .mapToObj(i -> new SubscriptionRequest("t/" + i, QOS, false, false, 0))
+                            .toList()));
+            cluster.time.pass(1_000);
+        }
+
+        assertThat(client.all(SubAck.class))
+                .extracting(ack -> Set.copyOf(ack.reasons()))
+                .containsExactly(Set.of(ReasonCode.QUOTA_EXCEEDED), Set.of(ReasonCode.GRANTED_QOS_1));
+        assertThat(account.bytes(MemoryKind.INCOMING)).isZero();
     }
 }

@@ -67,6 +67,9 @@ public final class OutboundDeliveries {
     /** The source of a persistent session's messages; null for a transient session. */
     private @Nullable DeliverySequencer sequencer;
 
+    /** Null unless the window may grow, and a message has waited for it. */
+    private @Nullable GrowingWindow growing;
+
     private int receiveMaximum;
     private boolean writable = true;
     /** The highest sequence that was sent or skipped. */
@@ -536,9 +539,23 @@ public final class OutboundDeliveries {
             case OutboundWindow.FREE, OutboundWindow.UNSENT -> {}
             case OutboundWindow.AWAITING_PUBACK -> {
                 done(sequence, refused ? DeliveryOutcome.REJECTED : DeliveryOutcome.ACKNOWLEDGED);
+                if (waiting != null) {
+                    adaptWindow(nowMillis);
+                }
                 sendWaiting(nowMillis);
             }
             default -> throw unexpectedAck("MQTT-4.3.3-3", "PUBACK for a QoS 2 PUBLISH; expected PUBREC");
+        }
+    }
+
+    private void adaptWindow(long nowMillis) {
+        if (growing != null) {
+            receiveMaximum = growing.acknowledged(receiveMaximum, waiting() > 0, nowMillis);
+        } else if (!parameters.isV5()
+                && !parameters.bridge()
+                && settings.inFlight().growsForV3()
+                && waiting() > 0) {
+            growing = new GrowingWindow(receiveMaximum, nowMillis);
         }
     }
 

@@ -100,11 +100,13 @@ public record SessionSettings(
      * @param receiveMaximum how many unacknowledged QoS 1 and 2 publishes an MQTT 5.0 client may send, 1 to 65535
      * @param toClientOfV3Max how many unacknowledged publishes the broker sends to an MQTT 3 client, which has no
      *     Receive Maximum
+     * @param growsForV3 whether that window grows for a client that acknowledges promptly
      * @param pendingMax the number of a connection's pending publishes at which reading pauses
      * @param pendingBytesMax the size of a connection's pending publishes at which reading pauses; one publish is
      *     always accepted
      */
-    public record InFlight(int receiveMaximum, int toClientOfV3Max, int pendingMax, long pendingBytesMax) {
+    public record InFlight(
+            int receiveMaximum, int toClientOfV3Max, boolean growsForV3, int pendingMax, long pendingBytesMax) {
         public InFlight {
             checkRange("receiveMaximum", receiveMaximum, 1, TWO_BYTES_MAX);
             checkRange("toClientOfV3Max", toClientOfV3Max, 1, TWO_BYTES_MAX);
@@ -195,6 +197,7 @@ public record SessionSettings(
             new InFlight(
                     /* receiveMaximum= */ 1024,
                     /* toClientOfV3Max= */ 128,
+                    /* growsForV3= */ true,
                     /* pendingMax= */ 1024,
                     /* pendingBytesMax= */ 4L << 20),
             new RateLimit(/* messagesPerSecond= */ 0, /* bytesPerSecond= */ 0),

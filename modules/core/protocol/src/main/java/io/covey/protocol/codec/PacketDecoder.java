@@ -5,6 +5,7 @@ import io.covey.protocol.Properties;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.ProtocolViolation;
 import io.covey.protocol.QoS;
+import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.Connect;
 import io.covey.protocol.packet.ControlPacket;
 import io.covey.protocol.packet.PingReq;
@@ -35,6 +36,7 @@ public final class PacketDecoder {
     private final int maximumPacketSizeBytes;
     private final int maximumConnectSizeBytes;
     private final PublishReader publishReader = new PublishReader(PacketRules.PUBLISH_FROM_CLIENT);
+    private int filtersMax = Integer.MAX_VALUE;
     private @Nullable ProtocolVersion version;
     private String clientId = "";
 
@@ -54,6 +56,11 @@ public final class PacketDecoder {
         this.maximumPacketSizeBytes = maximumPacketSizeBytes;
         this.maximumConnectSizeBytes = Math.min(maximumConnectSizeBytes, maximumPacketSizeBytes);
         reader = new PacketReader("MQTT-3.2.2-15", userPropertiesMax);
+    }
+
+    /** Rejects a SUBSCRIBE or UNSUBSCRIBE with more filters with 0x97, because each takes far more heap than bytes. */
+    public void limitFilters(int max) {
+        filtersMax = max;
     }
 
     /**
@@ -168,11 +175,21 @@ public final class PacketDecoder {
         }
         List<SubscriptionRequest> subscriptions = new ArrayList<>(1);
         while (reader.hasRemaining()) {
-            String filter = TopicFilters.canonical(reader.string()); // [MQTT-3.8.3-1]
+            String filter = filter(subscriptions.size(), "3.8.3"); // [MQTT-3.8.3-1]
             int options = reader.u8();
             subscriptions.add(negotiated.isV5() ? request(filter, options) : request3(filter, options));
         }
         return new Subscribe(packetId, properties, List.copyOf(subscriptions));
+    }
+
+    private String filter(int index, String section) {
+        if (index == filtersMax) {
+            throw new ProtocolViolation(
+                    ReasonCode.QUOTA_EXCEEDED,
+                    section,
+                    "too many Topic Filters in one packet; the limit for this node's heap is " + filtersMax);
+        }
+        return TopicFilters.canonical(reader.string());
     }
 
     private static SubscriptionRequest request(String filter, int options) {
@@ -209,7 +226,7 @@ public final class PacketDecoder {
         }
         List<String> filters = new ArrayList<>(1);
         while (reader.hasRemaining()) {
-            filters.add(TopicFilters.canonical(reader.string())); // [MQTT-3.10.3-1]
+            filters.add(filter(filters.size(), "3.10.3")); // [MQTT-3.10.3-1]
         }
         return new Unsubscribe(packetId, properties, List.copyOf(filters));
     }

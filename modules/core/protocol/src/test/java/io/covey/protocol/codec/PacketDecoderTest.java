@@ -103,4 +103,14 @@ class PacketDecoderTest {
                 .doesNotContain("secret")
                 .doesNotContain("alice");
     }
+
+    @ParameterizedTest
+    @CsvSource({"82 ~ 0001 `a` 00 `b` 00, `c` 00", "a2 ~ 0001 `a` `b`, `c`"})
+    void tooManyFiltersInOnePacketExceedTheQuota(String twoFilters, String third) {
+        decoder.limitFilters(2);
+        decode("10 ~ `MQTT` 04 02 003c `c`");
+
+        assertThat(decode(twoFilters)).isNotNull();
+        assertThat(violation(twoFilters + " " + third).reason()).isEqualTo(ReasonCode.QUOTA_EXCEEDED);
+    }
 }

@@ -106,6 +106,7 @@ public final class LimitReader {
                 new SessionSettings.InFlight(
                         /* receiveMaximum= */ configuration.get(MqttKeys.RECEIVE_MAXIMUM),
                         /* toClientOfV3Max= */ configuration.get(MqttKeys.MAX_INFLIGHT),
+                        /* growsForV3= */ !configuration.isSet(MqttKeys.MAX_INFLIGHT),
                         /* pendingMax= */ configuration.get(MqttKeys.PENDING_PUBLISHES),
                         /* pendingBytesMax= */ configuration.get(MqttKeys.PENDING_PUBLISH_BYTES)),
                 rejectionRate(configuration),
