@@ -89,6 +89,12 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
     /** How often a large packet checks whether there is memory for it. */
     private static final long THROTTLE_POLL_MILLIS = 10;
 
+    /** The filters of one packet then take at most a thirtieth of the heap while it is decoded. */
+    private static final int FILTERS_MAX = (int) Math.min(Runtime.getRuntime().maxMemory() >> 12, Integer.MAX_VALUE);
+
+    /** This many packets of one read share a time, which also decides whether the node holds its lease. */
+    private static final int PACKETS_PER_CLOCK_READING = 32;
+
     private enum Phase {
         OPEN,
         VIOLATED,
@@ -197,6 +203,7 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
         ListenerSettings.Limits limits = settings.limits();
         packetBytesMax = gate.packetBytesMax(settings);
         decoder = new PacketDecoder(packetBytesMax, limits.connectBytesMax(), limits.userPropertiesMax());
+        decoder.limitFilters(FILTERS_MAX);
         receiveBuffer = new ReceiveBuffer(channel.alloc(), decoder::decode);
         sendBuffer = new SendBuffer(channel, loop);
     }
@@ -297,10 +304,13 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
         ClientInput client = input;
         decoding = true;
         try {
-            while (client != null && mayRead() && admitsNext()) {
+            for (int packets = 0; client != null && mayRead() && admitsNext(); packets++) {
                 ControlPacket packet = decodeNext(client);
                 if (packet == null) {
                     break;
+                }
+                if (packets % PACKETS_PER_CLOCK_READING == 0) {
+                    loop.holdClocks();
                 }
                 loop.traffic().packetReceived();
                 disconnectReceived =
@@ -317,6 +327,7 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
                 }
             }
         } finally {
+            loop.releaseClocks();
             decoding = false;
             releaseReservation();
         }

@@ -21,8 +21,11 @@ import org.jspecify.annotations.Nullable;
 public final class PayloadStream extends ChannelOutboundHandlerAdapter {
     public static final int CHUNK_BYTES = 32 << 10;
 
-    /** After this many chunks the loop serves other sockets first. */
-    private static final int CHUNKS_PER_TURN = 8;
+    /** Chunks grow to this size while the socket takes each one whole, which saves system calls. */
+    static final int CHUNK_BYTES_MAX = 128 << 10;
+
+    /** After this many bytes the loop serves other sockets first. */
+    private static final int BYTES_PER_TURN = 256 << 10;
 
     private static final int WRITABILITY_INDEX = 1;
 
@@ -31,6 +34,7 @@ public final class PayloadStream extends ChannelOutboundHandlerAdapter {
     /** How many bytes of the first queued payload are written. */
     private int offset;
 
+    private int chunkBytes = CHUNK_BYTES;
     private long chunksWritten;
 
     /** Whether a chunk is being written, or its completion is awaited. */
@@ -73,7 +77,7 @@ public final class PayloadStream extends ChannelOutboundHandlerAdapter {
     @SuppressWarnings("FutureReturnValueIgnored") // the writers have the promises
     private void drain(ChannelHandlerContext context) {
         busy = true;
-        int chunks = 0;
+        int bytes = 0;
         for (Object next = queue.current(); next != null; next = queue.current()) {
             if (!(next instanceof byte[] payload)) {
                 ReferenceCountUtil.retain(next); // the queue releases what it removes
@@ -82,8 +86,10 @@ public final class PayloadStream extends ChannelOutboundHandlerAdapter {
                 offset = 0;
                 queue.remove().trySuccess();
             } else {
+                bytes += Math.min(chunkBytes, payload.length - offset);
                 ChannelFuture written = writeChunk(context, payload);
-                if (!written.isSuccess() || ++chunks == CHUNKS_PER_TURN) {
+                chunkBytes = written.isSuccess() ? Math.min(2 * chunkBytes, CHUNK_BYTES_MAX) : CHUNK_BYTES;
+                if (!written.isSuccess() || bytes >= BYTES_PER_TURN) {
                     setWritable(context, false);
                     written.addListener(done -> resume(context, done.isSuccess()));
                     return;
@@ -96,7 +102,7 @@ public final class PayloadStream extends ChannelOutboundHandlerAdapter {
     }
 
     private ChannelFuture writeChunk(ChannelHandlerContext context, byte[] payload) {
-        int length = Math.min(CHUNK_BYTES, payload.length - offset);
+        int length = Math.min(chunkBytes, payload.length - offset);
         ByteBuf chunk = context.alloc().directBuffer(length, length).writeBytes(payload, offset, length);
         offset += length;
         chunksWritten++;

@@ -160,10 +160,15 @@ public final class ReceiveBuffer {
         }
     }
 
+    private int nextPacketBytesMax() {
+        return bytes() < HEADER_BYTES_MAX ? 0 : nextPacketBytes();
+    }
+
     private void hold(ByteBuffer incomplete) {
         if (incomplete.hasRemaining()) {
+            // Twice the size is what the next byte would make it grow to, after another copy.
             held = allocator
-                    .buffer(Math.max(HELD_BYTES_MIN, incomplete.remaining()))
+                    .buffer(Math.max(HELD_BYTES_MIN, Math.min(2 * incomplete.remaining(), nextPacketBytesMax())))
                     .writeBytes(incomplete);
         }
     }

@@ -21,8 +21,11 @@ public final class SendBuffer {
     /** Up to this size, copying a payload after its header is cheaper than writing it as a separate buffer. */
     static final int COPIED_PAYLOAD_BYTES_MAX = 2048;
 
-    /** The flush threshold. Batching more bytes than this saves nothing. */
-    static final int FLUSH_BYTES = 32 * 1024;
+    /** The size up to which that holds for a payload's first receiver. Further receivers share one copy. */
+    private static final int FIRST_COPY_BYTES_MAX = 16 << 10;
+
+    /** The flush threshold. The kernel's cost is mostly per segment, which has at most 64 KiB. */
+    static final int FLUSH_BYTES = 56 << 10;
 
     private static final int BUFFER_BYTES_MIN = 256;
     private static final int MILLIS_PER_SECOND = 1000;
@@ -58,7 +61,10 @@ public final class SendBuffer {
         QoS qos = delivery.qos();
         PublishHead head = head(message, version, qos != QoS.AT_MOST_ONCE, delivery.subscriptionIds(), topicAlias);
         byte[] payload = message.payload();
-        boolean copied = payload.length <= COPIED_PAYLOAD_BYTES_MAX;
+        boolean copied = payload.length <= COPIED_PAYLOAD_BYTES_MAX
+                || (!Message.isLarge(payload)
+                        && loop.isFirstReceiver(payload)
+                        && payload.length <= FIRST_COPY_BYTES_MAX);
         byte[] bytes = head.bytes();
         ByteBuf out = buffer(bytes.length + (copied ? payload.length : 0));
         int start = out.writerIndex();
@@ -77,7 +83,7 @@ public final class SendBuffer {
             if (Message.isLarge(payload)) {
                 stream(payload);
             } else {
-                write(loop.shared(payload, channel.alloc()));
+                write(loop.sharedPayload(channel.alloc()));
             }
         }
         added(bytes.length + payload.length);

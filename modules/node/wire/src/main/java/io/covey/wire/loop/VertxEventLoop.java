@@ -10,6 +10,7 @@ import io.vertx.core.Context;
 import io.vertx.core.internal.ContextInternal;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
@@ -72,6 +73,12 @@ public final class VertxEventLoop implements EventLoop {
     private ByteWriter scratch = new ByteWriter(SCRATCH_BYTES);
     private byte @Nullable [] sharedPayload;
     private @Nullable ByteBuf sharedBytes;
+
+    /** The loop's thread while it holds the clocks, otherwise null. Other threads never find themselves here. */
+    private @Nullable Thread holdsClocks;
+
+    private long heldNanos;
+    private long heldClusterMillis;
 
     VertxEventLoop(
             int shard,
@@ -244,27 +251,31 @@ public final class VertxEventLoop implements EventLoop {
         return scratch.clear();
     }
 
-    /**
-     * Copies a payload to direct memory for sending. All receivers of a message in this iteration share one copy. The
-     * caller must release the result.
-     */
-    public ByteBuf shared(byte[] payload, ByteBufAllocator allocator) {
-        ByteBuf bytes = sharedBytes;
-        if (bytes == null || sharedPayload != payload) {
-            forgetSharedPayload();
-            bytes = allocator.directBuffer(payload.length, payload.length).writeBytes(payload);
-            sharedBytes = bytes;
-            sharedPayload = payload;
-            awaitTurnEnd();
+    /** Records a receiver of a payload, and returns whether the previous one of this iteration had another payload. */
+    public boolean isFirstReceiver(byte[] payload) {
+        if (sharedPayload == payload) {
+            return false;
         }
-        return bytes.retainedDuplicate();
+        forgetSharedPayload();
+        sharedPayload = payload;
+        awaitTurnEnd();
+        return true;
+    }
+
+    /** Returns one copy in direct memory of the payload of {@link #isFirstReceiver}, for all further receivers to release. */
+    public ByteBuf sharedPayload(ByteBufAllocator allocator) {
+        if (sharedBytes == null) {
+            byte[] payload = Objects.requireNonNull(sharedPayload);
+            sharedBytes = allocator.directBuffer(payload.length, payload.length).writeBytes(payload);
+        }
+        return sharedBytes.retainedDuplicate();
     }
 
     private void forgetSharedPayload() {
+        sharedPayload = null;
         ByteBuf bytes = sharedBytes;
         if (bytes != null) {
             sharedBytes = null;
-            sharedPayload = null;
             bytes.release();
         }
     }
@@ -289,12 +300,31 @@ public final class VertxEventLoop implements EventLoop {
 
     @Override
     public long monotonicMillis() {
-        return System.nanoTime() / NANOS_PER_MILLI;
+        return monotonicNanos() / NANOS_PER_MILLI;
     }
 
     @Override
     public long monotonicMicros() {
-        return System.nanoTime() / NANOS_PER_MICRO;
+        return monotonicNanos() / NANOS_PER_MICRO;
+    }
+
+    private long monotonicNanos() {
+        return areClocksHeld() ? heldNanos : System.nanoTime();
+    }
+
+    private boolean areClocksHeld() {
+        return holdsClocks == Thread.currentThread();
+    }
+
+    /** Reads the clocks, which then return these values until {@link #releaseClocks}. A packet needs several readings. */
+    public void holdClocks() {
+        heldNanos = System.nanoTime();
+        heldClusterMillis = clusterMillis.getAsLong();
+        holdsClocks = Thread.currentThread();
+    }
+
+    public void releaseClocks() {
+        holdsClocks = null;
     }
 
     @Override
@@ -315,7 +345,7 @@ public final class VertxEventLoop implements EventLoop {
 
     @Override
     public long clusterMillis() {
-        return clusterMillis.getAsLong();
+        return areClocksHeld() ? heldClusterMillis : clusterMillis.getAsLong();
     }
 
     @Override

@@ -83,7 +83,7 @@ class LargePacketsTest {
                 send(server, payload(10));
                 assertThat(server.event()).isEqualTo("unwritable");
             }
-            awaitOutput(BYTES, BYTES + 4L * 2 * PayloadStream.CHUNK_BYTES);
+            awaitOutput(BYTES, BYTES + 4L * 2 * PayloadStream.CHUNK_BYTES_MAX);
 
             for (TestClient reader : readers) {
                 assertThat(Arrays.equals(((Publish) reader.receive()).payload(), payload))

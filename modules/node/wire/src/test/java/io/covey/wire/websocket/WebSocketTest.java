@@ -385,10 +385,9 @@ public class WebSocketTest {
         byte[] expected = encode(ProtocolVersion.V5, connAck, new PingResp(), publish("a", large));
         byte[] small = receive(FINAL | BINARY);
         assertThat(small).isEqualTo(Arrays.copyOf(expected, expected.length - large.length));
-        for (int at = 0; at < large.length; at += PayloadStream.CHUNK_BYTES) {
-            assertThat(receive(FINAL | BINARY))
-                    .isEqualTo(Arrays.copyOfRange(large, at, Math.min(large.length, at + PayloadStream.CHUNK_BYTES)));
-        }
+        assertThat(receive(FINAL | BINARY)).isEqualTo(Arrays.copyOf(large, PayloadStream.CHUNK_BYTES));
+        assertThat(receive(FINAL | BINARY))
+                .isEqualTo(Arrays.copyOfRange(large, PayloadStream.CHUNK_BYTES, large.length));
     }
 
     @Test
