@@ -1,7 +1,10 @@
 package io.covey.grid;
 
+import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.util.List;
+import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
@@ -71,12 +74,21 @@ public final class ClusterSecret {
      * @param parts the length of each must be determined by the purpose or by the preceding parts
      */
     public byte[] mac(byte purpose, byte[]... parts) {
+        return mac(purpose, wrap(parts));
+    }
+
+    private static List<ByteBuffer> wrap(byte[]... parts) {
+        return Stream.of(parts).map(ByteBuffer::wrap).toList();
+    }
+
+    /** Like {@link #mac(byte, byte[]...)}, for the remaining bytes of buffers, which are neither copied nor consumed. */
+    public byte[] mac(byte purpose, List<ByteBuffer> parts) {
         try {
             Mac mac = Mac.getInstance(HMAC);
             mac.init(key);
             mac.update(purpose);
-            for (byte[] part : parts) {
-                mac.update(part);
+            for (ByteBuffer part : parts) {
+                mac.update(part.duplicate());
             }
             return mac.doFinal();
         } catch (GeneralSecurityException e) {
@@ -88,6 +100,11 @@ public final class ClusterSecret {
      * Verifies a MAC. Returns the secret that produced it (the current or the previous one), or null if it is invalid.
      */
     public @Nullable ClusterSecret verify(byte[] mac, byte purpose, byte[]... parts) {
+        return verify(mac, purpose, wrap(parts));
+    }
+
+    /** Like {@link #verify(byte[], byte, byte[]...)}, for the remaining bytes of buffers. */
+    public @Nullable ClusterSecret verify(byte[] mac, byte purpose, List<ByteBuffer> parts) {
         if (MessageDigest.isEqual(mac, mac(purpose, parts))) {
             return this;
         }

@@ -19,7 +19,8 @@ import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.MessageProducer;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -157,21 +158,13 @@ public final class EventBusNodeLink implements NodeLink {
             dropped.increment();
             return;
         }
-        long number = seals.isEnabled()
-                ? seals.numberIn(received.headers(), nodeId, arrayOf(frame))
-                : FrameAuthenticator.UNSEALED;
+        long number =
+                seals.isEnabled() ? seals.numberIn(received.headers(), nodeId, frame) : FrameAuthenticator.UNSEALED;
         if (number == FrameAuthenticator.BROKEN) {
             dropUnreadable("a frame that is not authenticated with cluster.secret");
             return;
         }
         read(frame, number);
-    }
-
-    /** Returns the remaining bytes, copied only if they are part of a larger array. */
-    private static byte[] arrayOf(ByteBuffer frame) {
-        byte[] array = frame.array();
-        int from = frame.arrayOffset() + frame.position();
-        return frame.remaining() == array.length ? array : Arrays.copyOfRange(array, from, from + frame.remaining());
     }
 
     /** Reads an authenticated frame: the sender's incarnation and its messages. */
@@ -363,8 +356,10 @@ public final class EventBusNodeLink implements NodeLink {
         private Future<Void> write(PendingFrame.Frame frame) {
             if (frame instanceof PendingFrame.LargeFrame large) {
                 if (seals.isEnabled()) {
-                    DeliveryOptions sealed =
-                            seals.sealed(nodeId, large.content().toByteArray());
+                    List<ByteBuffer> parts = new ArrayList<>();
+                    large.content()
+                            .writeTo((bytes, offset, length) -> parts.add(ByteBuffer.wrap(bytes, offset, length)));
+                    DeliveryOptions sealed = seals.sealed(nodeId, parts);
                     largeProducer.deliveryOptions(sealed.setCodecName(LargeFrameCodec.NAME));
                 }
                 return largeProducer.write(large.content());

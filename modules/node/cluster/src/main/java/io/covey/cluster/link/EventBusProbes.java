@@ -10,6 +10,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
@@ -88,7 +89,8 @@ public final class EventBusProbes {
     private void receive(Message<Object> message, MemberFence.ProbeReceiver receiver) {
         try {
             byte[] frame = ((Buffer) message.body()).getBytes();
-            if (seals.numberIn(message.headers(), NAME + self.nodeId, frame) == FrameAuthenticator.BROKEN) {
+            if (seals.numberIn(message.headers(), NAME + self.nodeId, ByteBuffer.wrap(frame))
+                    == FrameAuthenticator.BROKEN) {
                 link.dropUnreadable("a probe that is not authenticated with cluster.secret");
                 return;
             }

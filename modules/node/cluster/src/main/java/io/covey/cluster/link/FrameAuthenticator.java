@@ -5,7 +5,9 @@ import io.vertx.core.MultiMap;
 import io.vertx.core.eventbus.DeliveryOptions;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +46,11 @@ public final class FrameAuthenticator {
 
     /** Returns the delivery options that carry a frame's seal. Requires a secret. */
     DeliveryOptions sealed(String nodeId, byte[] frame) {
+        return sealed(nodeId, List.of(ByteBuffer.wrap(frame)));
+    }
+
+    /** Like {@link #sealed(String, byte[])}, for a frame in several parts. */
+    DeliveryOptions sealed(String nodeId, List<ByteBuffer> frame) {
         byte[] number = ByteBuffer.allocate(Long.BYTES).putLong(++sent).array();
         ClusterSecret known = Objects.requireNonNull(secret).current();
         ClusterSecret former = known.former();
@@ -54,16 +61,16 @@ public final class FrameAuthenticator {
         return options.addHeader(HEADER, seal(former == null ? known : former, number, nodeId, frame));
     }
 
-    private static String seal(ClusterSecret by, byte[] number, String nodeId, byte[] frame) {
+    private static String seal(ClusterSecret by, byte[] number, String nodeId, List<ByteBuffer> frame) {
         byte[] seal = ByteBuffer.allocate(SEAL_BYTES)
                 .put(number)
-                .put(by.mac(PURPOSE, number, bytes(nodeId), frame))
+                .put(by.mac(PURPOSE, signed(number, nodeId, frame)))
                 .array();
         return Base64.getEncoder().encodeToString(seal);
     }
 
     /** Like {@link #numberOf}, but accepts a valid seal in either header. */
-    long numberIn(MultiMap headers, String nodeId, byte[] frame) {
+    long numberIn(MultiMap headers, String nodeId, ByteBuffer frame) {
         String newer = headers.get(NEWER_HEADER);
         long number = newer == null ? BROKEN : numberOf(newer, nodeId, frame);
         return number == BROKEN ? numberOf(headers.get(HEADER), nodeId, frame) : number;
@@ -74,7 +81,7 @@ public final class FrameAuthenticator {
      *
      * @param nodeId the id of this node
      */
-    long numberOf(@Nullable String header, String nodeId, byte[] frame) {
+    long numberOf(@Nullable String header, String nodeId, ByteBuffer frame) {
         if (secret == null || header == null && !secret.isRequired()) {
             return UNSEALED;
         }
@@ -85,7 +92,7 @@ public final class FrameAuthenticator {
         byte[] number = new byte[Long.BYTES];
         byte[] mac = new byte[ClusterSecret.MAC_BYTES];
         seal.get(number).get(mac);
-        boolean isProved = secret.current().verify(mac, PURPOSE, number, bytes(nodeId), frame) != null;
+        boolean isProved = secret.current().verify(mac, PURPOSE, signed(number, nodeId, List.of(frame))) != null;
         return isProved ? ByteBuffer.wrap(number).getLong() : BROKEN;
     }
 
@@ -97,7 +104,11 @@ public final class FrameAuthenticator {
         }
     }
 
-    private static byte[] bytes(String nodeId) {
-        return nodeId.getBytes(StandardCharsets.US_ASCII);
+    private static List<ByteBuffer> signed(byte[] number, String nodeId, List<ByteBuffer> frame) {
+        List<ByteBuffer> parts = new ArrayList<>(frame.size() + 2);
+        parts.add(ByteBuffer.wrap(number));
+        parts.add(ByteBuffer.wrap(nodeId.getBytes(StandardCharsets.US_ASCII)));
+        parts.addAll(frame);
+        return parts;
     }
 }

@@ -15,6 +15,7 @@ import io.covey.cluster.node.ClusterNode;
 import io.covey.grid.ClusterSecret;
 import io.covey.grid.RefusedMembers;
 import io.vertx.core.eventbus.DeliveryOptions;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -163,13 +164,14 @@ class ClusterSecretTest {
 
         for (ClusterSecret known : List.of(before, after, after.replacing(before))) {
             assertThat(new FrameAuthenticator(known)
-                            .numberIn(sender.sealed("node", FRAME).getHeaders(), "node", FRAME))
+                            .numberIn(sender.sealed("node", FRAME).getHeaders(), "node", ByteBuffer.wrap(FRAME)))
                     .isPositive();
         }
         assertThat(new FrameAuthenticator(secret("another secret", true))
-                        .numberIn(sender.sealed("node", FRAME).getHeaders(), "node", FRAME))
+                        .numberIn(sender.sealed("node", FRAME).getHeaders(), "node", ByteBuffer.wrap(FRAME)))
                 .isEqualTo(FrameAuthenticator.BROKEN);
-        assertThat(sender.numberOf(sealOf(new FrameAuthenticator(before).sealed("node", FRAME)), "node", FRAME))
+        assertThat(sender.numberOf(
+                        sealOf(new FrameAuthenticator(before).sealed("node", FRAME)), "node", ByteBuffer.wrap(FRAME)))
                 .isPositive();
     }
 
@@ -206,21 +208,23 @@ class ClusterSecretTest {
         FrameAuthenticator receiver = new FrameAuthenticator(secret("the right secret", true));
         String seal = sealOf(sender.sealed("node", FRAME));
 
-        assertThat(receiver.numberOf(seal, "node", FRAME)).isEqualTo(1);
-        assertThat(receiver.numberOf(sealOf(sender.sealed("node", FRAME)), "node", FRAME))
+        assertThat(receiver.numberOf(seal, "node", ByteBuffer.wrap(FRAME))).isEqualTo(1);
+        assertThat(receiver.numberOf(sealOf(sender.sealed("node", FRAME)), "node", ByteBuffer.wrap(FRAME)))
                 .isEqualTo(2);
-        assertThat(receiver.numberOf(seal, "other", FRAME)).isEqualTo(FrameAuthenticator.BROKEN);
-        assertThat(receiver.numberOf(seal, "node", new byte[] {1})).isEqualTo(FrameAuthenticator.BROKEN);
-        assertThat(receiver.numberOf(null, "node", FRAME)).isEqualTo(FrameAuthenticator.BROKEN);
-        assertThat(receiver.numberOf("***", "node", FRAME)).isEqualTo(FrameAuthenticator.BROKEN);
+        assertThat(receiver.numberOf(seal, "other", ByteBuffer.wrap(FRAME))).isEqualTo(FrameAuthenticator.BROKEN);
+        assertThat(receiver.numberOf(seal, "node", ByteBuffer.wrap(new byte[] {1})))
+                .isEqualTo(FrameAuthenticator.BROKEN);
+        assertThat(receiver.numberOf(null, "node", ByteBuffer.wrap(FRAME))).isEqualTo(FrameAuthenticator.BROKEN);
+        assertThat(receiver.numberOf("***", "node", ByteBuffer.wrap(FRAME))).isEqualTo(FrameAuthenticator.BROKEN);
     }
 
     @Test
     void framesWithoutSealsPassWhileTheSecretIsNotRequired() {
         FrameAuthenticator receiver = new FrameAuthenticator(secret("the right secret", false));
 
-        assertThat(receiver.numberOf(null, "node", FRAME)).isEqualTo(FrameAuthenticator.UNSEALED);
-        assertThat(new FrameAuthenticator(null).numberOf("any", "node", FRAME)).isEqualTo(FrameAuthenticator.UNSEALED);
+        assertThat(receiver.numberOf(null, "node", ByteBuffer.wrap(FRAME))).isEqualTo(FrameAuthenticator.UNSEALED);
+        assertThat(new FrameAuthenticator(null).numberOf("any", "node", ByteBuffer.wrap(FRAME)))
+                .isEqualTo(FrameAuthenticator.UNSEALED);
         assertThat(new FrameAuthenticator(null).isEnabled()).isFalse();
     }
 
