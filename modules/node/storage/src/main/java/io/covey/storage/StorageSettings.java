@@ -22,7 +22,9 @@ public record StorageSettings(
     public static final long SYNC_INTERVAL_MILLIS = 100;
 
     /** The segment size. The log rolls to a new segment after the record that exceeds it. */
-    static final int SEGMENT_BYTES = 16 << 20;
+    /** A recovery has two whole segments in memory, next to the buckets. */
+    static final int SEGMENT_BYTES =
+            (int) Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 32);
 
     /** Creates settings without a scrub. */
     public StorageSettings(
