@@ -26,6 +26,13 @@ final class AdminStore {
     /** The number of records per write, which keeps an import from displacing the partition's messages. */
     static final int RECORDS_PER_WRITE = 500;
 
+    private static final int HEAP_DIVISOR = 10;
+
+    /** One small record, such as a ban, may use this fraction beyond the share that an import has filled. */
+    private static final int URGENT_DIVISOR = 8;
+
+    private static final int URGENT_BYTES_MAX = 2 << 10;
+
     private final RecordTransport transport;
     private final LongSupplier clusterMillis;
     private final long timeoutMillis;
@@ -33,6 +40,7 @@ final class AdminStore {
     private volatile RecordCache cache = new RecordCache();
     private final WriteLock lock = new WriteLock(this);
     private volatile Consumer<Boolean> onSync = readAll -> {};
+    private volatile Consumer<String> onBan = key -> {};
     private boolean isValid;
     private long version;
     private long syncedMillis;
@@ -52,6 +60,11 @@ final class AdminStore {
     /** Sets what each {@link #sync} calls before it drops expired records, with whether it has read all records. */
     void onSync(Consumer<Boolean> listener) {
         onSync = listener;
+    }
+
+    /** Sets what receives the key of each ban that is read. */
+    void onBan(Consumer<String> listener) {
+        onBan = listener;
     }
 
     /** Extends the lock during a long task, if this node holds it. */
@@ -134,7 +147,12 @@ final class AdminStore {
             CompletableFuture<Optional<Result.AdminChanges>> response = new CompletableFuture<>();
             transport.read(AdminRecords.PARTITION, after, response::complete);
             Result.AdminChanges page = await(response, "");
-            page.records().forEach(each);
+            for (Message record : page.records()) {
+                if (RecordKind.of(record.topic()) == RecordKind.BAN) {
+                    onBan.accept(RecordKind.BAN.keyOf(record.topic()));
+                }
+                each.accept(record);
+            }
             if (!page.more()) {
                 return page;
             }
@@ -149,6 +167,7 @@ final class AdminStore {
      * @throws StoreFullException if the records would exceed their size limit
      */
     void write(List<Change> changes) {
+        requireHeap(changes);
         for (int from = 0; from < changes.size(); from += RECORDS_PER_WRITE) {
             lock.renew();
             long now = nowMillis();
@@ -175,6 +194,23 @@ final class AdminStore {
         } catch (StoreUnavailableException unread) {
             throw new StoreUnavailableException("the change is stored, but takes effect only when partition "
                     + AdminRecords.PARTITION + " is available again");
+        }
+    }
+
+    /** Rejects changes with which the records, which every node caches, would exceed their share of this node's heap. */
+    private void requireHeap(List<Change> changes) {
+        long added = 0;
+        for (Change change : changes) {
+            added += (change.value() == null ? 0 : RecordCache.bytesOf(change.kind(), change.toRecord(0)))
+                    - RecordCache.bytesOf(change.kind(), records(change.kind()).get(change.key()));
+        }
+        long bytesMax = Runtime.getRuntime().maxMemory() / HEAP_DIVISOR;
+        boolean isUrgent = changes.size() == 1 && added <= URGENT_BYTES_MAX;
+        if (added > 0 && cache.bytes() + added > bytesMax + (isUrgent ? bytesMax / URGENT_DIVISOR : 0)) {
+            throw new StoreFullException("the users, bans and other administrative records would exceed "
+                    + (bytesMax >> 20) + " MiB, their share of this node's heap; none of these " + changes.size()
+                    + " were stored; delete some, raise the heap of all nodes, or keep users in a password file or"
+                    + " database");
         }
     }
 

@@ -313,9 +313,6 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
         if (kinds.contains(RecordKind.USER)) {
             users.onChange();
         }
-        if (kinds.contains(RecordKind.BAN)) {
-            bans.onChange();
-        }
         if (kinds.contains(RecordKind.TOKEN)) {
             tokens.onChange();
         }

@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.NavigableMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,14 +64,18 @@ public final class Bans {
     Bans(AdminStore store, IntSupplier formatVersion) {
         this.store = store;
         this.formatVersion = formatVersion;
+        store.onBan(this::onRecord);
     }
 
-    void onChange() {
-        prefixLengths = list().stream()
-                .filter(ban -> ban.type() == Type.ADDRESS)
-                .mapToInt(ban -> AddressRange.of(ban.value()).bits())
-                .distinct()
-                .toArray();
+    /** Notes a ban that the cache is about to get. A length stays after its last ban, and costs only a lookup. */
+    private void onRecord(String key) {
+        String prefix = Type.ADDRESS.keyOf("");
+        if (key.startsWith(prefix)) {
+            int bits = AddressRange.of(key.substring(prefix.length())).bits();
+            prefixLengths = IntStream.concat(IntStream.of(prefixLengths), IntStream.of(bits))
+                    .distinct()
+                    .toArray();
+        }
     }
 
     /** Describes the ban that applies to a client, or returns null. Does not block. */

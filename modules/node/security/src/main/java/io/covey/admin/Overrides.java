@@ -1,6 +1,7 @@
 package io.covey.admin;
 
 import io.covey.config.ConfigurationException;
+import io.covey.config.MemoryLimits;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,6 +94,15 @@ public final class Overrides {
         }
     }
 
+    /** Throws a {@link ConfigurationException} if this node's heap is too small for the result of an edit. */
+    public void requireCapacity(Edit edit) {
+        Map<String, String> before = stored();
+        Map<String, String> after = new TreeMap<>(before);
+        after.keySet().removeAll(edit.reset);
+        after.putAll(edit.set);
+        MemoryLimits.checkOverrides(before, after, Runtime.getRuntime().maxMemory());
+    }
+
     /**
      * Stores overrides, after this node has applied them.
      *
@@ -100,6 +110,9 @@ public final class Overrides {
      * @throws ConfigurationException if the resulting configuration is invalid
      */
     public Edit change(Edit edit) {
+        if (!edit.restores) {
+            requireCapacity(edit);
+        }
         Map<String, String> values = stored();
         Edit undo = new Edit(new TreeMap<>(), new TreeSet<>(), true);
         List<Change> records = new ArrayList<>();

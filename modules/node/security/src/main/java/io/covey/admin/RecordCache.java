@@ -5,6 +5,8 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.EnumMap;
 import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -17,12 +19,20 @@ import org.jspecify.annotations.Nullable;
  * writes; any thread may read.
  */
 final class RecordCache {
+    private static final int ENTRY_BYTES = 200;
+    private static final List<RecordKind> EXPIRING =
+            List.of(RecordKind.LOCK, RecordKind.NOTICE, RecordKind.BAN, RecordKind.AUDIT);
+
+    /** A lower bound for each kind, so that most syncs scan no records. */
+    private final Map<RecordKind, Long> earliestExpiry = new EnumMap<>(RecordKind.class);
+
     private final Map<RecordKind, NavigableMap<String, Message>> records = new EnumMap<>(RecordKind.class);
 
     /** The topics of the permanent records that only a newer release understands. */
     private final Set<String> unknown = new HashSet<>();
 
     private int permanent;
+    private long bytes;
 
     RecordCache() {
         for (RecordKind kind : RecordKind.values()) {
@@ -43,6 +53,10 @@ final class RecordCache {
         }
         String key = kind.keyOf(record.topic());
         Message before = Change.isTombstone(record) ? of(kind).remove(key) : of(kind).put(key, record);
+        bytes += (Change.isTombstone(record) ? 0 : bytesOf(kind, record)) - bytesOf(kind, before);
+        if (EXPIRING.contains(kind) && !Change.isTombstone(record)) {
+            earliestExpiry.merge(kind, Change.untilMillis(record), Math::min);
+        }
         permanent += (isPermanent(record) ? 1 : 0) - (isPermanent(before) ? 1 : 0);
         return kind;
     }
@@ -58,10 +72,35 @@ final class RecordCache {
 
     /** Removes the expired records of the kinds that can expire. */
     void dropExpired(long nowMillis) {
-        of(RecordKind.LOCK).values().removeIf(record -> Change.untilMillis(record) <= nowMillis);
-        of(RecordKind.NOTICE).values().removeIf(record -> Change.untilMillis(record) <= nowMillis);
-        of(RecordKind.BAN).values().removeIf(record -> Change.untilMillis(record) <= nowMillis);
-        of(RecordKind.AUDIT).values().removeIf(record -> Change.untilMillis(record) <= nowMillis);
+        for (RecordKind kind : EXPIRING) {
+            if (earliestExpiry.getOrDefault(kind, Message.NEVER) <= nowMillis) {
+                dropExpired(kind, nowMillis);
+            }
+        }
+    }
+
+    private void dropExpired(RecordKind kind, long nowMillis) {
+        earliestExpiry.remove(kind);
+        for (Iterator<Message> all = of(kind).values().iterator(); all.hasNext(); ) {
+            Message record = all.next();
+            if (Change.untilMillis(record) <= nowMillis) {
+                all.remove();
+                bytes -= bytesOf(kind, record);
+            } else {
+                earliestExpiry.merge(kind, Change.untilMillis(record), Math::min);
+            }
+        }
+    }
+
+    /** Returns the sum of {@link #bytesOf} for the cached records. */
+    long bytes() {
+        return bytes;
+    }
+
+    /** Estimates the heap for a record in the cache and in its bucket. The node's own records count as 0. */
+    static long bytesOf(RecordKind kind, @Nullable Message record) {
+        boolean isOwn = kind == RecordKind.LOCK || kind == RecordKind.NOTICE || kind == RecordKind.AUDIT;
+        return record == null || isOwn ? 0 : ENTRY_BYTES + 2L * record.topic().length() + record.sizeBytes();
     }
 
     /** Returns the records of a kind by key. They may have expired. */

@@ -210,7 +210,8 @@ class AdministrationTest {
     void aWriteBeyondTheSizeLimitSaysHowMuchWasStored() {
         Map<String, String> huge = Map.of("a", "small", "b", "x".repeat(70 << 20));
 
-        assertThatThrownBy(() -> a.run(() -> a.state.overrides().change(new Overrides.Edit(huge, Set.of()))))
+        assertThatThrownBy(() -> a.run(
+                        () -> a.state.overrides().change(new Overrides.Edit(huge, Set.of(), /* restores= */ true))))
                 .hasMessageContaining("limit of 64 MiB; 1 of 2 were stored");
     }
 

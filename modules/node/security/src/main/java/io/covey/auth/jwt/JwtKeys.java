@@ -1,16 +1,11 @@
 package io.covey.auth.jwt;
 
-import com.nimbusds.jose.Algorithm;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
-import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.JWSObject;
-import com.nimbusds.jose.crypto.factories.DefaultJWSVerifierFactory;
 import com.nimbusds.jose.jwk.AsymmetricJWK;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.JWK;
-import com.nimbusds.jose.jwk.KeyOperation;
-import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.jwk.OctetKeyPair;
 import com.nimbusds.jose.proc.BadJWSException;
 import com.nimbusds.jose.proc.SecurityContext;
@@ -26,10 +21,7 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.Key;
-import java.security.Signature;
-import java.security.interfaces.EdECPublicKey;
 import java.text.ParseException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -38,7 +30,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import javax.crypto.spec.SecretKeySpec;
 import org.bouncycastle.asn1.ASN1Primitive;
@@ -55,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The keys that verify token signatures. Immutable. */
+/** The keys that verify token signatures. Thread-safe. */
 public final class JwtKeys {
     static final int BYTES_MAX = 1 << 20;
 
@@ -79,10 +71,9 @@ public final class JwtKeys {
     private static final double SECONDS_MAX = 9e15;
 
     /** Matches a signed token. The header is a JSON object, which starts with eyJ in Base64. */
-    private static final Pattern FORM = Pattern.compile("eyJ[A-Za-z0-9_-]*\\.[A-Za-z0-9_-]+\\.[A-Za-z0-9_-]+");
+    private static final Pattern FORM = Pattern.compile("eyJ[\\w-]*+\\.[\\w-]++\\.[\\w-]++");
 
     private static final int HMAC_BLOCK_BYTES = 64;
-    private static final DefaultJWSVerifierFactory VERIFIERS = new DefaultJWSVerifierFactory();
     private static final DefaultJWTClaimsVerifier<SecurityContext> PERIOD = new DefaultJWTClaimsVerifier<>(null, null);
 
     static {
@@ -91,8 +82,8 @@ public final class JwtKeys {
 
     private final List<VerificationKey> keys;
 
-    /** A key, and the JSON Web Key that restricts it, if it is from one. */
-    private record VerificationKey(Key key, @Nullable JWK jwk) {}
+    /** The index of the key that has last verified a token of each algorithm. Most tokens have the newest key. */
+    private final Map<JWSAlgorithm, Integer> lastUsed = new ConcurrentHashMap<>();
 
     /** The keys of a source that has loaded none yet. */
     public static final JwtKeys NONE = new JwtKeys(List.of());
@@ -214,9 +205,8 @@ public final class JwtKeys {
         if (!problems.isEmpty()) {
             LOG.warn("ignoring unusable keys from {}; ignored={} reason={}", source, problems.size(), problems.get(0));
         }
-        List<VerificationKey> usable = all.stream()
-                .filter(key -> key.jwk != null && !key.jwk.isPrivate())
-                .toList();
+        List<VerificationKey> usable =
+                all.stream().filter(VerificationKey::isPublicJwk).toList();
         if (usable.size() < all.size()) {
             LOG.warn(
                     "ignoring symmetric and private keys from {}; ignored={}; put HMAC"
@@ -271,7 +261,7 @@ public final class JwtKeys {
         return part instanceof PEMKeyPair pair ? pair.getPublicKeyInfo() : null;
     }
 
-    private static JwtKeys ofSecret(String text) throws JOSEException {
+    private static JwtKeys ofSecret(String text) throws IOException, JOSEException {
         if (PUBLIC_TEXT.matcher(text).find()) {
             throw new JOSEException(
                     "it looks like a public key or a URL, and as an HMAC secret it would let anyone sign tokens");
@@ -287,7 +277,7 @@ public final class JwtKeys {
     public boolean hasKeyOf(String token) {
         try {
             String id = JWSObject.parse(token).getHeader().getKeyID();
-            return id != null && keys.stream().anyMatch(key -> key.jwk != null && id.equals(key.jwk.getKeyID()));
+            return id != null && keys.stream().anyMatch(key -> key.hasId(id));
         } catch (ParseException | RuntimeException invalid) {
             return true;
         }
@@ -329,10 +319,7 @@ public final class JwtKeys {
     private String signedPayload(String token) throws BadJWSException {
         try {
             JWSObject signed = JWSObject.parse(token);
-            if (signed.getHeader().getCriticalParams() == null
-                    && keys.stream()
-                            .anyMatch(key -> (key.jwk == null || mayVerify(key.jwk, signed.getHeader()))
-                                    && isOf(signed, key.key))) {
+            if (signed.getHeader().getCriticalParams() == null && isSigned(signed)) {
                 return signed.getPayload().toString();
             }
         } catch (ParseException | RuntimeException invalid) { // Nimbus's checks of a header are partly unchecked
@@ -341,35 +328,17 @@ public final class JwtKeys {
         throw new BadJWSException("the token is not signed with a known key");
     }
 
-    /** Applies the id and the restrictions that a key declares [RFC 7517, 4.2 to 4.5]. */
-    private static boolean mayVerify(JWK jwk, JWSHeader header) {
-        String id = header.getKeyID();
-        Set<KeyOperation> operations = jwk.getKeyOperations();
-        Algorithm declared = jwk.getAlgorithm();
-        return (id == null || jwk.getKeyID() == null || jwk.getKeyID().equals(id))
-                && (jwk.getKeyUse() == null || jwk.getKeyUse().equals(KeyUse.SIGNATURE))
-                && (operations == null
-                        || operations.contains(KeyOperation.VERIFY)
-                        || operations.contains(KeyOperation.SIGN))
-                && (declared == null
-                        || declared.equals(header.getAlgorithm())
-                        || (jwk instanceof OctetKeyPair && declared.getName().startsWith("Ed")));
-    }
-
-    /** Verifies a signature. The key's type must fit the algorithm, so a public key is never an HMAC secret. */
-    private static boolean isOf(JWSObject signed, Key key) {
-        try {
-            if (key instanceof EdECPublicKey edwards
-                    && signed.getHeader().getAlgorithm().equals(JWSAlgorithm.EdDSA)) {
-                Signature signature = Signature.getInstance("EdDSA"); // Nimbus's verifier needs Google Tink
-                signature.initVerify(edwards);
-                signature.update(signed.getSigningInput());
-                return signature.verify(signed.getSignature().decode());
+    private boolean isSigned(JWSObject token) {
+        JWSAlgorithm algorithm = token.getHeader().getAlgorithm();
+        int first = lastUsed.getOrDefault(algorithm, 0);
+        for (int i = 0; i < keys.size(); i++) {
+            int index = (first + i) % keys.size();
+            if (keys.get(index).verifies(token)) {
+                lastUsed.put(algorithm, index);
+                return true;
             }
-            return signed.verify(VERIFIERS.createJWSVerifier(signed.getHeader(), key));
-        } catch (JOSEException | GeneralSecurityException keyOfAnotherAlgorithm) {
-            return false;
         }
+        return false;
     }
 
     /** Omits the keys, since the result is logged. */

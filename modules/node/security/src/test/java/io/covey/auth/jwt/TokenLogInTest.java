@@ -438,4 +438,25 @@ class TokenLogInTest {
             assertThatThrownBy(() -> keys.verify(token)).hasMessageContaining("not signed");
         }
     }
+
+    @ParameterizedTest
+    @CsvSource({"256, ES256", "384, ES384", "521, ES512"})
+    void eachOfSeveralCurveKeysVerifiesOnlyItsOwnSignatures(int size, String algorithm) throws Exception {
+        List<KeyPair> pairs = List.of(pair("EC", size), pair("EC", size), pair("EC", size));
+        try (TestLogIn logIn =
+                withKeys(pem(pairs.get(0).getPublic()) + pem(pairs.get(1).getPublic()))) {
+            for (int signer : List.of(1, 0, 2, 1)) {
+                String token =
+                        token(claims("anna"), algorithm, pairs.get(signer).getPrivate(), "k1");
+                String unsigned = token.substring(0, token.lastIndexOf('.') + 1);
+                String zeros = "A".repeat(token.length() - unsigned.length());
+
+                assertThat(logIn.step("c", "", token).reason().isError()).isEqualTo(signer == 2);
+                assertThat(logIn.step("c", "", unsigned + zeros).reason().isError())
+                        .isTrue();
+                assertThat(logIn.step("c", "", unsigned + "AAAA").reason().isError())
+                        .isTrue();
+            }
+        }
+    }
 }
