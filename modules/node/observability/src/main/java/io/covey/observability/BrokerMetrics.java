@@ -293,6 +293,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     /** Registers the metrics of the tenants. */
     public void addTenants(TenantMetrics tenants, LongSupplier fallbacks) {
         meters.register(Metric.TENANT_FALLBACKS, fallbacks::getAsLong);
+        tenantCounters.limit(tenants.tenantsMax);
         registry.getPrometheusRegistry().register(tenantCounters);
         registry.getPrometheusRegistry().register(tenants);
     }

@@ -1073,7 +1073,8 @@ public enum Metric {
             Kind.COUNTER,
             "covey_management_refused_total",
             "denied requests to the management port",
-            "`wrong_credentials`: a client has an outdated password or is guessing. The log has its address.",
+            "`wrong_credentials`: a client has an outdated password or is guessing. The log has its address. `body_size`"
+                    + " and `memory`: split the request, or raise the heap.",
             "reason"),
     PASSWORD_REHASHES(
             Kind.COUNTER,

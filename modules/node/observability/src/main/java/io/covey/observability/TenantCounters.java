@@ -6,16 +6,16 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntSupplier;
 
 /** The tenants' counters for billing, since the process started. Thread-safe. */
 final class TenantCounters implements MultiCollector {
     /** Further tenants are counted together, under a name that no tenant can have. */
-    static final int TENANTS_MAX = 10_000;
-
     private static final String OTHERS = "(others)";
 
     private final Map<String, Counters> tenants = new ConcurrentHashMap<>();
     private final Meters meters = new Meters();
+    private volatile IntSupplier tenantsMax = () -> 0;
 
     private record Counters(LongAdder received, LongAdder receivedBytes, LongAdder sent, LongAdder sentBytes)
             implements TenantTraffic {
@@ -26,9 +26,14 @@ final class TenantCounters implements MultiCollector {
         }
     }
 
+    /** Sets how many tenants get their own series. They keep them until the process exits. */
+    void limit(IntSupplier max) {
+        tenantsMax = max;
+    }
+
     TenantTraffic of(String tenant) {
         return tenants.computeIfAbsent(
-                tenants.size() < TENANTS_MAX || tenants.containsKey(tenant) ? tenant : OTHERS,
+                tenants.size() < tenantsMax.getAsInt() || tenants.containsKey(tenant) ? tenant : OTHERS,
                 name -> new Counters(
                         meters.counter(Metric.TENANT_MESSAGES, name, "received"),
                                 meters.counter(Metric.TENANT_PAYLOAD_BYTES, name, "received"),

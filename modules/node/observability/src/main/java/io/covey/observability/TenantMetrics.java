@@ -23,7 +23,7 @@ public final class TenantMetrics implements MultiCollector {
     private static final int LINES_PER_CALL = 20;
 
     private final Supplier<@Nullable TenantReport> reports;
-    private final IntSupplier tenantsMax;
+    final IntSupplier tenantsMax;
     private final Map<String, Long> loggedNanos = new HashMap<>();
 
     /** @param tenantsMax how many tenants have their own series */

@@ -8,8 +8,8 @@ class TenantCountersTest {
     @Test
     void countersAddUpOverShardsAndTheirNumberIsBounded() {
         try (BrokerMetrics metrics = new BrokerMetrics()) {
-            metrics.addTenants(new TenantMetrics(() -> null, () -> 0), () -> 2);
-            for (int i = 0; i < TenantCounters.TENANTS_MAX + 3; i++) {
+            metrics.addTenants(new TenantMetrics(() -> null, () -> 100), () -> 2);
+            for (int i = 0; i < 100 + 3; i++) {
                 metrics.ofShard(0).trafficOf("t" + i).count(true, 10);
             }
             metrics.ofShard(1).trafficOf("t0").count(true, 5);

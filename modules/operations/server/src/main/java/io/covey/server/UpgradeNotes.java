@@ -86,6 +86,11 @@ public final class UpgradeNotes {
                     "tenancy.required now defaults to true with tenancy.attribute, so a client without a tenant is refused; add its user to"
                             + " tenancy.backends, or set tenancy.required=false"),
             new Note(
+                    configuration -> (!configuration.get(TenantKeys.ATTRIBUTE).isEmpty()
+                                    || !configuration.names(TenantKeys.SECTION).isEmpty())
+                            && !configuration.isSet(TenantKeys.METRICS_TENANTS),
+                    "only 100 tenants now have their own traffic counters; to bill more by these metrics, raise tenancy.metrics-tenants"),
+            new Note(
                     configuration -> hasJwt(configuration) && !configuration.isSet(AuthKeys.JWT_REQUIRE_EXPIRY),
                     "a JWT without the claim exp is now rejected; if devices have such tokens, set auth.jwt.require-expiry=false"),
             new Note(

@@ -41,6 +41,7 @@ bridges.b.topics=a/# in 1; b | bridges.b.topics=a/# in 1; b out 0 | rule without
 bridges.b.topics=a in "" x/ | bridges.b.topics=a "" 2 x/ | rule without a QoS
 access.rules=allow all | access.refused-publish=drop | access.refused-publish now
 tenancy.attribute=site | tenancy.required=true | tenancy.required now
+tenancy.attribute=site | tenancy.metrics-tenants=500 | own traffic counters
 auth.jwt.key-file=k | auth.jwt.require-expiry=true | the claim exp
 auth.jwt.key-file=k | auth.jwt.allow-superuser=false | is_superuser
 cluster.enabled=true & cluster.secret=0123456789abcdef0123456789abcdef | cluster.encryption=required | cluster.encryption now
