@@ -45,7 +45,8 @@ public final class ExportApi {
 
     /** The request of {@link #EXPORT}. */
     public record ExportQuery(
-            @Doc("the number of users per page; required if there are more than 250,000")
+            @Doc(
+                            "the maximum number of users per page; required if there are more than 250,000, or too many for the heap")
                     @Range(min = 1, max = UsersApi.USERS_PER_RESPONSE_MAX)
                     @Nullable
                     Integer limit,

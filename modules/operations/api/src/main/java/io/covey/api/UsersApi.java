@@ -97,7 +97,7 @@ public final class UsersApi {
     /** The request of {@link #LIST}. */
     public record UserQuery(
             @Doc("a part of the name") @Nullable String contains,
-            @Doc("the maximum number of results; a response has up to 250,000 stored users")
+            @Doc("the maximum number of results; a response has up to 250,000 stored users, and fewer on a small heap")
                     @Range(min = 1, max = 1_000_000)
                     @Nullable
                     Integer limit,

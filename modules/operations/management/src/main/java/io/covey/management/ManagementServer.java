@@ -1,7 +1,10 @@
 package io.covey.management;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.covey.admin.Administration;
 import io.covey.api.ExportApi;
+import io.covey.api.MessagesApi;
 import io.covey.api.SessionsApi;
 import io.covey.api.UsersApi;
 import io.covey.api.binding.ApiJson;
@@ -18,7 +21,10 @@ import io.covey.management.clients.SessionRoutes;
 import io.covey.management.cluster.Drain;
 import io.covey.management.cluster.DrainRoutes;
 import io.covey.management.http.ApiException;
+import io.covey.management.http.BodyCost;
 import io.covey.management.http.DotSegments;
+import io.covey.management.http.RequestBodies;
+import io.covey.management.http.ResponseMemory;
 import io.covey.management.http.Responses;
 import io.covey.management.http.Routes;
 import io.covey.observability.BrokerMetrics;
@@ -39,7 +45,6 @@ import io.vertx.core.net.KeyCertOptions;
 import io.vertx.ext.web.Route;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
-import io.vertx.ext.web.handler.BodyHandler;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
@@ -70,25 +75,36 @@ public final class ManagementServer {
     /** Leaves space for the cookies of a token that lists a few hundred groups, and for its refresh token. */
     private static final int HEADER_BYTES_MAX = 64 << 10;
 
+    private static final String API_PATHS = "/api/*";
     private static final long REPETITIONS_MILLIS = 5_000;
 
     /** The maximum request body size. It leaves space for a payload of the default maximum packet size in JSON. */
     public static final int BODY_BYTES_MAX = 4 << 20;
 
-    /** The routes with a higher body limit. */
-    private static final Map<String, Integer> LARGE_BODIES = Map.of(
+    /** The strings of most routes are settings or rules, whose lines and items each become a few objects. */
+    private static final BodyCost USUAL_BODY = new BodyCost(BODY_BYTES_MAX, 900, 256);
+
+    private static final BodyCost MESSAGES = new BodyCost(BODY_BYTES_MAX, 0, 0);
+
+    /** The routes with another limit or cost of their body. */
+    private static final Map<String, BodyCost> BODIES = Map.of(
             UsersApi.IMPORT.path(),
-            UserRoutes.IMPORT_BYTES_MAX,
+            new BodyCost(UserRoutes.IMPORT_BYTES_MAX, 900, 256),
             SessionsApi.IMPORT.path(),
-            UserRoutes.IMPORT_BYTES_MAX,
+            new BodyCost(UserRoutes.IMPORT_BYTES_MAX, 320, 128),
             ExportApi.IMPORT.path(),
-            OverrideRoutes.IMPORT_BYTES_MAX);
+            new BodyCost(OverrideRoutes.IMPORT_BYTES_MAX, 900, 256),
+            MessagesApi.PUBLISH.path(),
+            MESSAGES,
+            MessagesApi.PUBLISH_AND_WAIT.path(),
+            MESSAGES,
+            MessagesApi.PUBLISH_BATCH.path(),
+            MESSAGES);
 
     private static final Logger LOG = LoggerFactory.getLogger(ManagementServer.class);
     private static final int OK = 200;
     private static final int BAD_REQUEST = 400;
     private static final int NOT_FOUND = 404;
-    private static final int TOO_LARGE = 413;
     private static final int INTERNAL_ERROR = 500;
     private static final int UNAVAILABLE = 503;
 
@@ -138,11 +154,15 @@ public final class ManagementServer {
         Router router = Router.router(vertx);
         AccessGuard guard = new AccessGuard(access, metrics);
         vertx.setPeriodic(REPETITIONS_MILLIS, timer -> guard.tick());
-        router.route().handler(DotSegments::handle);
+        ResponseMemory responses = new ResponseMemory(metrics::account, metrics.meters());
+        router.route().handler(DotSegments::handle).handler(responses::watch);
         open(router, "/metrics").handler(guard::checkMetrics);
-        open(router, "/metrics").handler(context -> context.response()
-                .putHeader("content-type", "text/plain; version=0.0.4; charset=utf-8")
-                .end(metrics.scrape()));
+        open(router, "/metrics")
+                .handler(context -> Responses.send(
+                        context,
+                        OK,
+                        "text/plain; version=0.0.4; charset=utf-8",
+                        metrics.scrape().getBytes(UTF_8)));
         open(router, "/health/live").handler(context -> live(context, health));
         open(router, "/health/ready").handler(context -> ready(context, health.conditions()));
         open(router, "/health/started").handler(context -> started(context, health));
@@ -152,8 +172,8 @@ public final class ManagementServer {
         router.route().handler(Responses.explainUnavailable(() -> unmet(health.conditions())));
         AuditLog audit = new AuditLog(vertx, clusterRpc, administration);
         router.route().handler(audit::watch);
-        LARGE_BODIES.forEach((path, bytesMax) -> router.post(path).handler(bodyHandler(bytesMax)));
-        router.route().handler(bodyHandler(BODY_BYTES_MAX));
+        router.route().handler(new RequestBodies(ManagementServer::bodyCost, metrics::account, metrics.meters()));
+        router.route(API_PATHS).handler(responses::throttle);
         audit.mount(router);
         guard.mountSessions(router);
         SessionRoutes.mount(router, sessions, health);
@@ -193,8 +213,9 @@ public final class ManagementServer {
         });
     }
 
-    private static BodyHandler bodyHandler(int bytesMax) {
-        return BodyHandler.create(false).setMergeFormAttributes(false).setBodyLimit(bytesMax);
+    private static BodyCost bodyCost(String path) {
+        // The router ignores a trailing slash.
+        return BODIES.getOrDefault(path.endsWith("/") ? path.substring(0, path.length() - 1) : path, USUAL_BODY);
     }
 
     /**
@@ -206,9 +227,6 @@ public final class ManagementServer {
             Responses.error(context, refused.status(), refused.why());
         } else if (failure instanceof InvalidRequestException invalid) {
             Responses.error(context, BAD_REQUEST, String.valueOf(invalid.getMessage()));
-        } else if (context.statusCode() == TOO_LARGE) {
-            int max = LARGE_BODIES.getOrDefault(context.normalizedPath(), BODY_BYTES_MAX);
-            Responses.error(context, TOO_LARGE, "the body must be at most " + max + " bytes");
         } else if (failure instanceof RejectedExecutionException) { // thrown by an event loop that has shut down
             Responses.error(context, UNAVAILABLE, "this node is shutting down; use another node");
         } else if (failure instanceof HttpClosedException) {
@@ -235,7 +253,12 @@ public final class ManagementServer {
         if (request.response().closed()) {
             return; // the client has closed its connection
         }
-        if (isWellFormed(request)) {
+        if (request.response().writeQueueFull()) { // the client pipelines requests, and does not read the responses
+            request.response().drainHandler(drained -> {
+                request.response().drainHandler(null);
+                handle(request, router);
+            });
+        } else if (isWellFormed(request)) {
             router.handle(request);
         } else {
             // Respond here, since the router would log a stack trace.

@@ -9,15 +9,18 @@ import io.covey.api.binding.ApiField;
 import io.covey.api.binding.Endpoint;
 import io.covey.api.binding.OneOf;
 import io.covey.api.binding.OnlyWith;
+import io.covey.broker.memory.NodeAccount;
 import io.covey.management.http.ApiRouter;
+import io.covey.management.http.BodyCost;
+import io.covey.management.http.RequestBodies;
 import io.covey.management.http.Responses;
+import io.covey.observability.Meters;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.json.pointer.JsonPointer;
 import io.vertx.ext.web.Router;
-import io.vertx.ext.web.handler.BodyHandler;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -55,7 +58,12 @@ class RequestTypesTest {
     @BeforeAll
     void open() {
         Router router = Router.router(vertx);
-        router.route().handler(BodyHandler.create(false)).failureHandler(ManagementServer::failed);
+        router.route()
+                .handler(new RequestBodies(
+                        path -> new BodyCost(ManagementServer.BODY_BYTES_MAX, 0, 0),
+                        NodeAccount::unlimited,
+                        new Meters()))
+                .failureHandler(ManagementServer::failed);
         endpoints().forEach(endpoint -> echo(new ApiRouter(router), endpoint));
         port = vertx.createHttpServer()
                 .requestHandler(router)

@@ -3,6 +3,8 @@ package io.covey.api.binding;
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -10,6 +12,7 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.json.jackson.VertxModule;
+import java.io.IOException;
 import java.lang.reflect.Type;
 import java.time.Instant;
 import java.util.List;
@@ -37,20 +40,30 @@ public final class ApiJson {
 
     /** Returns the indented JSON text of a record or a JSON object. */
     public static String format(Object value) {
-        return format(value, MAPPER);
-    }
-
-    /** Like {@link #format}, without the content of the fields that have {@link PayloadData}. */
-    public static String formatWithoutPayloads(Object value) {
-        return format(value, WITHOUT_PAYLOADS);
-    }
-
-    private static String format(Object value, ObjectMapper mapper) {
         try {
-            return mapper.writerWithDefaultPrettyPrinter().writeValueAsString(value);
+            return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(value);
         } catch (JsonProcessingException unsupportedType) {
             throw new IllegalArgumentException(unsupportedType);
         }
+    }
+
+    /**
+     * Returns the indented JSON and a line end in UTF-8, without building the text first.
+     *
+     * @param hidesPayloads whether to omit the content of the fields that have {@link PayloadData}
+     */
+    public static byte[] encode(Object value, boolean hidesPayloads) {
+        ByteArrayBuilder bytes = new ByteArrayBuilder();
+        try {
+            (hidesPayloads ? WITHOUT_PAYLOADS : MAPPER)
+                    .writerWithDefaultPrettyPrinter()
+                    .with(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
+                    .writeValue(bytes, value);
+        } catch (IOException unsupportedType) {
+            throw new IllegalArgumentException(unsupportedType);
+        }
+        bytes.append('\n');
+        return bytes.toByteArray();
     }
 
     /**

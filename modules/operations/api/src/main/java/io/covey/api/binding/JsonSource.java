@@ -7,7 +7,9 @@ import io.vertx.core.json.Json;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -15,11 +17,13 @@ import java.util.stream.Stream;
 final class JsonSource {
     private static final JsonFactory FACTORY = new JsonFactory();
 
+    private static final Map<Type, Set<String>> NAMES = new ConcurrentHashMap<>();
+
     private JsonSource() {}
 
     /** Returns the body with the values of its {@link AnyJson} fields as strings. Invalid JSON stays as it is. */
     static String quoteFields(String body, Type type) {
-        Set<String> names = namesIn(type).collect(Collectors.toSet());
+        Set<String> names = NAMES.computeIfAbsent(type, first -> namesIn(type).collect(Collectors.toSet()));
         if (names.isEmpty()) {
             return body;
         }
@@ -41,7 +45,7 @@ final class JsonSource {
         } catch (IOException malformed) {
             return body; // the caller's parser reports the position
         }
-        return quoted.append(body, copied, body.length()).toString();
+        return copied == 0 ? body : quoted.append(body, copied, body.length()).toString();
     }
 
     private static boolean nextIsQuoted(JsonParser parser) throws IOException {

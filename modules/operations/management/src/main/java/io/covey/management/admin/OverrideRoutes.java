@@ -36,6 +36,7 @@ import io.covey.management.audit.AuditNotes;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
+import io.covey.management.http.RequestBodies;
 import io.covey.management.http.Responses;
 import io.covey.management.http.Routes;
 import io.covey.protocol.QoS;
@@ -288,8 +289,8 @@ public final class OverrideRoutes implements Routes {
     private void importAll(ImportRequest document, Reply<StateImported> reply) {
         RoutingContext context = reply.context();
         // The export of an empty cluster is valid, but a body without any field is a mistake.
-        if (context.body().isEmpty()
-                || NO_FIELDS.matcher(context.body().asString()).matches()) {
+        if (RequestBodies.of(context).length() == 0
+                || NO_FIELDS.matcher(RequestBodies.of(context).toString()).matches()) {
             throw new ApiException("the body must be a response of GET /api/v1/export, or some of its fields");
         }
         String caller = AuditLog.who(context);

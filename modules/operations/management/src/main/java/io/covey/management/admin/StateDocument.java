@@ -32,6 +32,8 @@ import java.util.TreeMap;
  * {@link Administration#run}.
  */
 final class StateDocument {
+    private static final String USE_PAGES =
+            "; use `covey backup`, `covey export --users`, or limit and after in the REST API";
 
     /** A validated import. The settings are validated only when a node applies them. */
     record Parsed(Map<String, String> settings, StateImport records) {}
@@ -41,23 +43,29 @@ final class StateDocument {
     static ExportedState export(Administration state, PasswordFile file, ExportApi.ExportQuery query) {
         Users users = state.users();
         if (query.limit() == null && users.count() > UsersApi.USERS_PER_RESPONSE_MAX) {
-            throw new ApiException("one export holds at most " + UsersApi.USERS_PER_RESPONSE_MAX
-                    + " users; use `covey backup`, `covey export --users`, or limit and after in the REST API");
+            throw new ApiException(
+                    "one export holds at most " + UsersApi.USERS_PER_RESPONSE_MAX + " users" + USE_PAGES);
         }
+        PageBudget budget = new PageBudget();
         List<ExportedUser> withRules = new ArrayList<>();
         StringBuilder passwords = new StringBuilder();
         String last = Objects.requireNonNullElse(query.after(), "");
         Iterator<Users.Stored> all = users.scan(last, Collections.emptyNavigableSet());
         for (int left = Objects.requireNonNullElse(query.limit(), Integer.MAX_VALUE);
-                left > 0 && all.hasNext();
+                left > 0 && all.hasNext() && !budget.isSpent();
                 left--) {
             Users.Stored stored = all.next();
             last = stored.name();
             Users.Entry user = stored.describe(file);
-            addProfile(withRules, user);
+            addProfile(withRules, user, budget);
             if (user.hasPassword()) {
                 passwords.append(last).append(':').append(stored.hash()).append('\n');
+                budget.addText(
+                        last.length() + Objects.requireNonNull(stored.hash()).length());
             }
+        }
+        if (query.limit() == null && all.hasNext()) {
+            throw new ApiException("this node's heap is too small to export all users in one response" + USE_PAGES);
         }
         List<ExportedToken> tokens = state.tokens().byDigest().entrySet().stream()
                 .map(token -> new ExportedToken(TokenRoutes.view(token.getValue()), token.getKey()))
@@ -74,7 +82,7 @@ final class StateDocument {
     }
 
     /** Adds a user that a line of a password file does not describe completely. */
-    private static void addProfile(List<ExportedUser> to, Users.Entry user) {
+    private static void addProfile(List<ExportedUser> to, Users.Entry user, PageBudget budget) {
         boolean noPassword = user.exists() && !user.hasPassword() && !user.isInFile();
         if (user.isDeleted()
                 || user.isRecreated()
@@ -82,6 +90,7 @@ final class StateDocument {
                 || !user.rules().isEmpty()
                 || !user.roles().isEmpty()
                 || !user.attributes().isEmpty()) {
+            budget.add(user);
             to.add(new ExportedUser(
                     user.name(),
                     user.isDeleted(),

@@ -112,6 +112,7 @@ public final class UserRoutes implements Routes {
         int max = Math.min(
                 Objects.requireNonNullElse(query.limit(), Integer.MAX_VALUE),
                 UsersApi.USERS_PER_RESPONSE_MAX + inFiles.size());
+        PageBudget budget = new PageBudget();
         List<User> page = new ArrayList<>();
         long matching = 0;
         String next = null;
@@ -121,10 +122,12 @@ public final class UserRoutes implements Routes {
             Users.Stored user = all.next();
             if (user.name().contains(contains) && (query.role() == null || user.hasRole(query.role()))) {
                 matching++;
-                if (page.size() == max) {
-                    next = page.get(max - 1).name();
+                if (page.size() == max || budget.isSpent()) {
+                    next = page.get(page.size() - 1).name();
                 } else if (user.name().compareTo(after) > 0) {
-                    page.add(view(user.describe(scope.fileOf(user.name()))));
+                    Users.Entry entry = user.describe(scope.fileOf(user.name()));
+                    budget.add(entry);
+                    page.add(view(entry));
                 }
             }
         }

@@ -39,12 +39,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +79,7 @@ public final class AuditLog implements Routes {
                 .collect(Collectors.toSet());
     }
 
+    private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
     private static final int VALUES_MAX = 50;
     private static final long RETRY_MILLIS = 5_000;
     private static final long WORK_SECONDS_MAX = 30;
@@ -141,7 +144,7 @@ public final class AuditLog implements Routes {
     }
 
     private static String printable(String text) {
-        return text.replaceAll("\\p{Cntrl}", "?");
+        return CONTROL.matcher(text).replaceAll("?");
     }
 
     private static String shortened(String text) {
@@ -253,12 +256,13 @@ public final class AuditLog implements Routes {
     }
 
     private static String idAt(Instant time) {
-        return String.format(
-                Locale.ROOT,
-                "%012d%09d-%08x",
-                time.getEpochSecond(),
-                time.getNano(),
-                ThreadLocalRandom.current().nextInt());
+        return padded(time.getEpochSecond(), 12) + padded(time.getNano(), 9) + "-"
+                + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
+    }
+
+    private static String padded(long number, int digits) {
+        String text = Long.toString(number);
+        return "0".repeat(digits - text.length()) + text;
     }
 
     /** Moves the entries in memory to the cluster. After a failure, the timer retries. */

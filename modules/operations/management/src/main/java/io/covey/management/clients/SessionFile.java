@@ -10,6 +10,7 @@ import io.covey.config.TextFile;
 import io.covey.management.http.ApiException;
 import io.covey.management.query.TenantParameter;
 import io.covey.protocol.QoS;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -292,7 +293,22 @@ final class SessionFile {
             throw new ApiException(
                     "a Topic Filter has a comma, a no-break space or an invisible character; separate filters with ;");
         }
-        return Stream.concat(common.stream(), own.stream()).toList();
+        return common.isEmpty() ? own : concatenation(common, own);
+    }
+
+    /** Returns a view, since a copy of the common filters for each line could be a hundred times the file. */
+    private static List<String> concatenation(List<String> first, List<String> second) {
+        return new AbstractList<>() {
+            @Override
+            public String get(int index) {
+                return index < first.size() ? first.get(index) : second.get(index - first.size());
+            }
+
+            @Override
+            public int size() {
+                return first.size() + second.size();
+            }
+        };
     }
 
     private @Nullable Integer qos(String cell) {

@@ -61,7 +61,7 @@ public final class ParameterCheck {
                 throw new ApiException("the parameter " + name + " is empty; give a value or omit it");
             }
         }
-        Buffer body = changes ? context.body().buffer() : null;
+        Buffer body = changes ? RequestBodies.of(context) : null;
         if (body != null && !Utf8.isWellFormed(body.getBytes())) { // decoding it would silently change a password
             throw new ApiException("the body is not valid UTF-8; convert it to UTF-8");
         }

@@ -2,9 +2,11 @@ package io.covey.management.http;
 
 import io.covey.api.ErrorResponse;
 import io.covey.api.binding.ApiJson;
+import io.netty.buffer.Unpooled;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.ext.web.RoutingContext;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -41,14 +43,19 @@ public final class Responses {
     }
 
     public static void json(RoutingContext context, int status, Object body) {
-        if (context.response().closed() || context.response().ended()) {
-            return; // the client has closed its connection
+        if (!context.response().closed() && !context.response().ended()) { // or the client has left
+            send(context, status, "application/json", ApiJson.encode(body, hidesPayloads(context)));
         }
+    }
+
+    /** Sends a response, or status 503 if other clients' unread responses leave no memory for it. */
+    public static void send(RoutingContext context, int status, String contentType, byte[] body) {
         if (!context.response().headWritten()) {
-            context.response().setStatusCode(status).putHeader("content-type", "application/json");
+            context.response().setStatusCode(status).putHeader("content-type", contentType);
         }
-        context.response()
-                .end((hidesPayloads(context) ? ApiJson.formatWithoutPayloads(body) : ApiJson.format(body)) + "\n");
+        if (!ResponseMemory.tryEnd(context, BufferInternal.buffer(Unpooled.wrappedBuffer(body)))) {
+            error(context, UNAVAILABLE, "clients that do not read their responses hold this node's memory; retry");
+        }
     }
 
     /**

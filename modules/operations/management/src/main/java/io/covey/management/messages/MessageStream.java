@@ -16,7 +16,6 @@ import io.covey.protocol.packet.SubAck;
 import io.covey.protocol.topic.TopicFilters;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.RoutingContext;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -30,6 +29,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class MessageStream implements OperatorClient.Listener {
     /** The maximum number of messages in transit from the shard's event loop to the management event loop. */
     private static final int PENDING_MAX = 1_000;
+
+    /** A message counts as one more for each such part of its payload, which bounds their size to about 4 MiB. */
+    private static final int PENDING_UNIT_BYTES = 4 << 10;
 
     private static final int WITH_RETAINED_MESSAGES = 0;
     private static final long HEARTBEAT_MILLIS = 15_000;
@@ -66,16 +68,10 @@ public final class MessageStream implements OperatorClient.Listener {
         }
         MessageStream stream = new MessageStream(context, loop, filter, query.payloadBytes(), payloads);
         AccessGuard.endWithCredentials(context, stream::end);
-        HttpServerResponse response = context.response();
         OperatorClient client = OperatorClient.connect(node, loop, stream);
         long end = context.vertx().setTimer(TimeUnit.SECONDS.toMillis(query.seconds()), timer -> stream.events.end());
         long heartbeat = context.vertx().setPeriodic(HEARTBEAT_MILLIS, timer -> stream.events.sendHeartbeat());
-        response.closeHandler(gone -> {
-            context.vertx().cancelTimer(end);
-            context.vertx().cancelTimer(heartbeat);
-            client.disconnect();
-        });
-        response.endHandler(ended -> {
+        context.addEndHandler(ended -> {
             context.vertx().cancelTimer(end);
             context.vertx().cancelTimer(heartbeat);
             client.disconnect();
@@ -103,28 +99,31 @@ public final class MessageStream implements OperatorClient.Listener {
 
     @Override
     public void received(Delivery delivery) {
-        if (pending.incrementAndGet() > PENDING_MAX) {
-            pending.decrementAndGet();
+        int units = 1 + delivery.message().payload().length / PENDING_UNIT_BYTES;
+        if (pending.get() >= PENDING_MAX) {
             lost.incrementAndGet();
             return;
         }
+        pending.addAndGet(units);
         long now = loop.clusterMillis();
         own.runOnContext(back -> {
             if (events.isFull()) {
-                pending.decrementAndGet();
+                pending.addAndGet(-units);
                 lost.incrementAndGet();
                 return;
             }
             decoding.add(
                     payloads.of(delivery.message(), delivery.message().qos(), delivery.retain(), payloadBytes, now));
-            decoding.getLast().onComplete(done -> sendDecoded());
+            decoding.getLast().onComplete(done -> {
+                pending.addAndGet(-units);
+                sendDecoded();
+            });
         });
     }
 
     private void sendDecoded() {
         while (!decoding.isEmpty() && decoding.element().isComplete()) {
             Future<MessageView> view = decoding.remove();
-            pending.decrementAndGet();
             if (view.failed() || events.isFull()) {
                 lost.incrementAndGet();
                 continue;

@@ -15,6 +15,7 @@ import io.covey.protocol.packet.PubRec;
 import io.covey.protocol.packet.PubRel;
 import io.covey.protocol.packet.Publish;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -22,14 +23,20 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Publishes messages on behalf of the REST API and reports the result of each. Confined to the event loop. */
 public final class OperatorPublisher implements OperatorClient.Listener {
     private static final int IN_FLIGHT_MAX = 100;
 
-    private final Iterator<Publish> messages;
-    private final Consumer<Outcome> done;
-    private final Map<Integer, Result> results = new HashMap<>();
+    private Iterator<Publish> messages;
+    private Consumer<Outcome> done;
+    private Map<Integer, Result> results = new HashMap<>();
+
+    /** Where the client waits for another request; null if it disconnects after this one. */
+    private @Nullable IdlePublishers pool;
+
+    private @Nullable OperatorClient connected;
 
     /** The index of each message in flight at QoS 1 or 2, by its Packet Identifier. */
     private final Map<Integer, Integer> byPacketId = new HashMap<>();
@@ -92,6 +99,32 @@ public final class OperatorPublisher implements OperatorClient.Listener {
         OperatorClient.connect(node, loop, publisher);
     }
 
+    /** Like {@link #begin}, with a client that afterwards waits in the pool until {@link #retire}. */
+    static OperatorPublisher beginReusable(IdlePublishers pool, List<Publish> messages, Consumer<Outcome> done) {
+        OperatorPublisher publisher = new OperatorPublisher(messages, done);
+        publisher.pool = pool;
+        OperatorClient.connect(pool.node, pool.loop, publisher);
+        return publisher;
+    }
+
+    /** Publishes the messages of another request, once the previous one is complete. */
+    void publish(List<Publish> next, Consumer<Outcome> nextDone) {
+        messages = next.iterator();
+        done = nextDone;
+        sent = 0;
+        completed = false;
+        proceed(Objects.requireNonNull(connected));
+    }
+
+    /** Disconnects the client if it is idle, or else after its current request. */
+    void retire() {
+        if (pool != null && completed) {
+            pool.remove(this);
+            Objects.requireNonNull(connected).disconnect();
+        }
+        pool = null;
+    }
+
     @Override
     public boolean awaitsOutcomes() {
         return tracked;
@@ -99,6 +132,7 @@ public final class OperatorPublisher implements OperatorClient.Listener {
 
     @Override
     public void connected(OperatorClient client, int receiveMaximum) {
+        connected = client;
         window = Math.min(IN_FLIGHT_MAX, receiveMaximum);
         proceed(client);
     }
@@ -124,7 +158,13 @@ public final class OperatorPublisher implements OperatorClient.Listener {
             }
         }
         if (!messages.hasNext() && inFlight == 0) {
-            client.disconnect();
+            // After a rejection, a connection may also reject later messages to keep their order.
+            if (pool == null || results.values().stream().anyMatch(result -> result.reason.isError())) {
+                pool = null;
+                client.disconnect();
+            } else {
+                pool.add(this);
+            }
             complete("");
         }
     }
@@ -165,13 +205,22 @@ public final class OperatorPublisher implements OperatorClient.Listener {
 
     @Override
     public void ended(String why) {
+        if (pool != null) {
+            pool.remove(this);
+            pool = null;
+        }
         complete(why);
     }
 
     private void complete(String failure) {
         if (!completed) {
             completed = true;
-            done.accept(new Outcome(results, failure));
+            Outcome outcome = new Outcome(results, failure);
+            Consumer<Outcome> request = done;
+            messages = Collections.emptyIterator(); // an idle client must not hold the request's memory
+            results = new HashMap<>();
+            done = none -> {};
+            request.accept(outcome);
         }
     }
 }

@@ -52,6 +52,7 @@ public final class PublishRoutes implements Routes {
     private final RunningBroker broker;
 
     private final WaitingPublishes waiting;
+    private @Nullable IdlePublishers idle;
 
     public PublishRoutes(RunningBroker broker, Meters meters, PayloadViews payloads, ReceiverSearch receivers) {
         this.waiting = new WaitingPublishes(broker, meters, payloads, receivers);
@@ -202,6 +203,8 @@ public final class PublishRoutes implements Routes {
         Node node = broker.requireServing();
         Context own = reply.context().vertx().getOrCreateContext();
         var loop = broker.operatorLoop();
+        IdlePublishers publishers = idle != null && idle.node.equals(node) ? idle : new IdlePublishers(node, loop);
+        idle = publishers;
         loop.submit(() -> {
             for (int i = 0; i < messages.size(); i++) {
                 Violation violation = node.previewPublish(messages.get(i));
@@ -214,7 +217,7 @@ public final class PublishRoutes implements Routes {
             }
             List<Publish> sent =
                     messages.stream().map(each -> withId(each, node)).toList();
-            OperatorPublisher.begin(node, loop, sent, outcome -> own.runOnContext(back -> done.accept(sent, outcome)));
+            publishers.publish(sent, outcome -> own.runOnContext(back -> done.accept(sent, outcome)));
         });
     }
 

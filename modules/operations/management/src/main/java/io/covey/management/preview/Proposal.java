@@ -63,6 +63,7 @@ record Proposal(
         Overrides.Edit edit = new Overrides.Edit(
                 before.withoutMaskedValues(Objects.requireNonNullElse(change.settings(), Map.of())),
                 reset == null ? Set.of() : state.overrides().storedKeys(reset));
+        state.overrides().requireCapacity(edit);
         ReloadScope scope = settings.preview(edit, change.reload() != null);
         Configuration next = scope.applicable();
         // The other keys have been waiting since an earlier reload.

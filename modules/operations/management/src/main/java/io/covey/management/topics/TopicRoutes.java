@@ -54,6 +54,7 @@ import org.jspecify.annotations.Nullable;
 public final class TopicRoutes implements Routes {
     private static final int FORBIDDEN = 403;
     private static final int UNAVAILABLE = 503;
+    private static final int STREAMS_MAX = 32;
     private static final RpcMethod<ReceiverSearch, NodeReceivers> RECEIVERS =
             new RpcMethod<>("receivers", ReceiverSearch.class, NodeReceivers.class);
 
@@ -61,6 +62,7 @@ public final class TopicRoutes implements Routes {
     private final ClusterRpc clusterRpc;
     private final PayloadViews payloads;
     private final Rankings rankings;
+    private int streams;
 
     private record ReceiverSearch(String topic, int max) {}
 
@@ -88,7 +90,15 @@ public final class TopicRoutes implements Routes {
         if (Responses.hidesPayloads(reply.context())) {
             throw new ApiException(FORBIDDEN, "subscribing shows payloads, so it requires the read role");
         }
+        if (streams >= STREAMS_MAX) {
+            throw new ApiException(
+                    UNAVAILABLE,
+                    "this node has reached its limit of " + STREAMS_MAX
+                            + " message streams; stop one, or use another node");
+        }
         MessageStream.begin(query, reply.context(), broker.requireServing(), broker.operatorLoop(), payloads);
+        streams++;
+        reply.context().addEndHandler(ended -> streams--);
     }
 
     // The subscribers of a topic.

@@ -2,6 +2,7 @@ package io.covey.management.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.broker.memory.NodeAccount;
 import io.covey.broker.operator.SessionCallback;
 import io.covey.broker.query.QueryCallback;
 import io.covey.broker.query.QueryPage;
@@ -11,14 +12,16 @@ import io.covey.bucket.command.SessionFilter;
 import io.covey.bucket.command.SessionSelection;
 import io.covey.control.EventLoop;
 import io.covey.management.ManagementServer;
+import io.covey.management.http.BodyCost;
+import io.covey.management.http.RequestBodies;
 import io.covey.observability.Health;
+import io.covey.observability.Meters;
 import io.covey.observability.Sessions;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
-import io.vertx.ext.web.handler.BodyHandler;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -82,7 +85,12 @@ class SessionRoutesTest {
     @BeforeEach
     void listen() throws Exception {
         Router router = Router.router(vertx);
-        router.route().handler(BodyHandler.create(false)).failureHandler(ManagementServer::failed);
+        router.route()
+                .handler(new RequestBodies(
+                        path -> new BodyCost(ManagementServer.BODY_BYTES_MAX, 0, 0),
+                        NodeAccount::unlimited,
+                        new Meters()))
+                .failureHandler(ManagementServer::failed);
         SessionRoutes.mount(router, sessions, new Health() {
             @Override
             public List<Condition> conditions() {
