@@ -39,6 +39,10 @@ final class ClassArchiveCommand implements Runnable {
     /** How long the workload runs after another node was killed. */
     private static final long TAKEOVER_MILLIS = 3_000;
 
+    /** Together these load the classes of most commands. */
+    private static final List<String> COMMANDS =
+            List.of("health", "status", "clients", "explain a", "publish a b", "retained", "configuration", "groups");
+
     private static final int FIRST_WITH_PROFILES = 25;
 
     /** The minimum memory for a three-node training run. With less, the nodes would starve other processes. */
@@ -135,6 +139,12 @@ final class ClassArchiveCommand implements Runnable {
             }
             int port = port(all.get(0));
             new WarmUp(port, port(all.get(all.size() - 1))).run(WORKLOAD_MILLIS);
+            for (String command : COMMANDS) {
+                String[] arguments = (command + " --management http://localhost:"
+                                + all.get(0).get("management.port"))
+                        .split(" ");
+                Main.commandLine(arguments).execute(arguments);
+            }
             for (int node = 0; node < others.count(); node++) {
                 others.kill(node);
                 int survivor = others.count() - node;

@@ -29,6 +29,7 @@ import io.covey.cli.operator.TenantsCommand;
 import io.covey.cli.operator.TokensCommand;
 import io.covey.cli.operator.UsersCommand;
 import io.covey.cli.operator.ValidationsCommand;
+import io.covey.cli.rest.ManagementClient;
 import io.covey.cli.storage.StorageCommands;
 import io.covey.cli.terminal.ConfigurationOptions;
 import io.covey.cli.terminal.Terminal;
@@ -133,6 +134,7 @@ public final class Main {
         TlsCompatibility.apply();
         Terminal.escapeStandardStreams();
         int status = commandLine(args).execute(args);
+        ManagementClient.stopAll();
         if (status != 0) {
             System.exit(status);
         }
@@ -142,7 +144,7 @@ public final class Main {
      * Builds the parser with only the command named by the first argument, if there is one. Introspecting all commands
      * takes longer than starting a node.
      */
-    private static CommandLine commandLine(String[] args) {
+    static CommandLine commandLine(String[] args) {
         List<Class<?>> named = COMMANDS.stream()
                 .filter(command -> args.length > 0 && name(command).equals(args[0]))
                 .toList();

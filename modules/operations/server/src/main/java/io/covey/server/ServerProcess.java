@@ -1,6 +1,7 @@
 package io.covey.server;
 
 import ch.qos.logback.classic.LoggerContext;
+import com.sun.management.HotSpotDiagnosticMXBean;
 import io.covey.access.AccessRules;
 import io.covey.broker.Node;
 import io.covey.config.ClusterKeys;
@@ -29,12 +30,15 @@ import io.covey.server.settings.ServerSettings;
 import io.covey.wire.MqttListeners;
 import io.covey.wire.channel.ConnectionAcceptor;
 import io.covey.wire.settings.ListenerSettings;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -46,6 +50,13 @@ import org.slf4j.LoggerFactory;
 /** Runs a node as a dedicated process, for {@code covey start}. The process exits when the node stops. */
 public final class ServerProcess {
     private static final Logger LOG = LoggerFactory.getLogger(CoveyServer.class);
+    /** A full collection of a heap up to this size pauses clients for some tens of milliseconds. */
+    private static final long TRIMMED_HEAP_BYTES_MAX = 96 << 20;
+
+    private static final long TRIM_DELAY_SECONDS = 2;
+    private static final String FREE_PERCENT_MIN = "MinHeapFreeRatio";
+    private static final String FREE_PERCENT_MAX = "MaxHeapFreeRatio";
+
     private static final int HALTED = 70;
     private static final int UNCLEAN_EXIT = 1;
 
@@ -224,6 +235,21 @@ public final class ServerProcess {
         }
     }
 
+    /** Returns the garbage of the startup to the system. An idle node would keep it for five minutes. */
+    private static void trimHeap() {
+        HotSpotDiagnosticMXBean vm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+        if (vm == null || Runtime.getRuntime().totalMemory() > TRIMMED_HEAP_BYTES_MAX) {
+            return;
+        }
+        String min = vm.getVMOption(FREE_PERCENT_MIN).getValue();
+        String max = vm.getVMOption(FREE_PERCENT_MAX).getValue();
+        vm.setVMOption(FREE_PERCENT_MIN, "0");
+        vm.setVMOption(FREE_PERCENT_MAX, "25");
+        System.gc();
+        vm.setVMOption(FREE_PERCENT_MAX, max);
+        vm.setVMOption(FREE_PERCENT_MIN, min);
+    }
+
     private final class ProcessEnvironment implements Environment {
         private boolean wasReady;
 
@@ -287,6 +313,8 @@ public final class ServerProcess {
 
         @Override
         public void ready(ServerSettings settings, MqttListeners open, String management, long millis) {
+            CompletableFuture.delayedExecutor(TRIM_DELAY_SECONDS, TimeUnit.SECONDS)
+                    .execute(ServerProcess::trimHeap);
             List<String> addresses = new ArrayList<>();
             Set<String> missing = open.missingAddresses().keySet();
             for (ListenerSettings listener : settings.listeners()) {

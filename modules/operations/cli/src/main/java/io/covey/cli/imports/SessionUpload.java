@@ -19,7 +19,7 @@ import java.util.Set;
 
 /** Imports a file of sessions part by part, and adds up the results. */
 public final class SessionUpload {
-    private static final int ROWS_PER_PART = 50_000;
+    private static final int ROWS_PER_PART = 25_000;
     private static final int LISTED_MAX = 1_000;
 
     private final ManagementClient client;

@@ -12,6 +12,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +21,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -61,7 +63,28 @@ public final class ManagementClient {
         this.address = address;
         this.credentials = credentials;
         HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(TIMEOUT);
-        this.client = (trust == null ? builder : builder.sslContext(trust)).build();
+        if (address.startsWith("http:")) {
+            builder.sslContext(unusedContext()).sslParameters(new SSLParameters());
+        } else if (trust != null) {
+            builder.sslContext(trust);
+        }
+        this.client = builder.build();
+    }
+
+    /** Returns a context that is not initialized. The default one takes a tenth of a second to load ciphers and CAs. */
+    private static SSLContext unusedContext() {
+        try {
+            return SSLContext.getInstance("TLS");
+        } catch (NoSuchAlgorithmException missing) {
+            throw new IllegalStateException("every Java platform has TLS", missing);
+        }
+    }
+
+    /** Stops all clients. The JVM would wait 300 ms for their selector threads when it exits, and Java 17 has no close. */
+    public static void stopAll() {
+        Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().endsWith("-SelectorManager"))
+                .forEach(Thread::interrupt);
     }
 
     private ManagementClient(ManagementClient other, Duration timeout) {
