@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # the variables belong to scripts/bench
-# Starts the Kafka broker of the scenarios `sinks` and `source`, which creates topics on demand.
+# Starts the Kafka broker of the scenarios `sinks`, `source` and `features`, which creates topics on demand.
 
 start_kafka() {
   local java=(java -XX:+UseSerialGC -Xms512m -Xmx512m -cp "$module/target/lib/*") file=$scratch/kafka.properties

@@ -52,6 +52,10 @@
       <artifactId>covey-wire</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.covey</groupId>
+      <artifactId>covey-plugin-api</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
@@ -75,7 +79,6 @@
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.covey</groupId>

@@ -1,5 +1,6 @@
 package io.covey.benchmarks;
 
+import io.covey.benchmarks.feature.FeaturesCommand;
 import io.covey.benchmarks.fleet.ConnectedRun;
 import io.covey.benchmarks.report.DriverFailure;
 import io.covey.benchmarks.report.NodeAddress;
@@ -49,7 +50,8 @@ import picocli.CommandLine.Command;
             IdleCommand.class,
             RetainedCommand.class,
             SinksCommand.class,
-            SourceCommand.class
+            SourceCommand.class,
+            FeaturesCommand.class
         })
 public final class LoadDriver {
 
@@ -66,6 +68,7 @@ public final class LoadDriver {
     static CommandLine commandLine() {
         return new CommandLine(new LoadDriver())
                 .setOverwrittenOptionsAllowed(true) // scripts/bench overrides the user's options for a warm-up
+                .setCaseInsensitiveEnumValuesAllowed(true)
                 .registerConverter(NodeAddress.class, NodeAddress::parse)
                 .setExecutionExceptionHandler((e, commandLine, parsed) -> {
                     if (e instanceof IllegalArgumentException) {

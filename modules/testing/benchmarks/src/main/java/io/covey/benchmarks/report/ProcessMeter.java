@@ -9,7 +9,7 @@ public final class ProcessMeter {
     /** Fields of /proc/PID/stat counted from the state, which follows the name in parentheses. */
     private static final int USER_TICKS_FIELD = 11;
 
-    private static final int SYSTEM_TICKS_FIELD = 12;
+    private static final int CHILDREN_USER_TICKS_FIELD = 13;
 
     private ProcessMeter() {}
 
@@ -19,10 +19,19 @@ public final class ProcessMeter {
     }
 
     public static long cpuMicros(String stat) {
+        return micros(stat, USER_TICKS_FIELD);
+    }
+
+    /** Like {@link #cpuMicros(long)}, for the children that the process has waited for. */
+    public static long childrenCpuMicros(long pid) {
+        return micros(read(pid, "stat"), CHILDREN_USER_TICKS_FIELD);
+    }
+
+    /** Adds a field with user time and the next one, which has the system time. */
+    private static long micros(String stat, int userField) {
         // The process name may contain spaces and parentheses, so count the fields from the last parenthesis.
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
-        return (Long.parseLong(fields[USER_TICKS_FIELD]) + Long.parseLong(fields[SYSTEM_TICKS_FIELD]))
-                * MICROS_PER_TICK;
+        return (Long.parseLong(fields[userField]) + Long.parseLong(fields[userField + 1])) * MICROS_PER_TICK;
     }
 
     /** Returns the busy time of all the host's CPUs since boot. */

@@ -3,16 +3,16 @@ package io.covey.benchmarks.sink;
 import java.util.List;
 
 /** A target of the sinks benchmark, as the driver counts its rows and as the baseline's subscriber writes them. */
-enum BenchTarget {
+public enum BenchTarget {
     HTTP,
     POSTGRES,
     KAFKA;
 
     /** A message as the baseline's subscriber has received it. */
-    record Reading(String device, long receivedMillis, byte[] payload) {}
+    public record Reading(String device, long receivedMillis, byte[] payload) {}
 
     /** Counts the rows that a target has accepted. */
-    interface Counter extends AutoCloseable {
+    public interface Counter extends AutoCloseable {
         long rows();
 
         /** Discards earlier rows if they would slow down the next round. */
@@ -23,12 +23,12 @@ enum BenchTarget {
     }
 
     /** Writes batches for the baseline. A failure throws {@code DriverFailure}. */
-    interface Writer {
+    public interface Writer {
         void write(List<Reading> batch);
     }
 
     /** @param address a URL, a JDBC URL or Kafka's HOST:PORT; the HTTP counter is itself the server at that URL */
-    Counter counter(String address) {
+    public Counter counter(String address) {
         return switch (this) {
             case HTTP -> new HttpRows.Receiver(address);
             case POSTGRES -> new PostgresRows(address);
@@ -36,7 +36,7 @@ enum BenchTarget {
         };
     }
 
-    Writer writer(String address) {
+    public Writer writer(String address) {
         return switch (this) {
             case HTTP -> new HttpRows.Poster(address);
             case POSTGRES -> new PostgresRows(address);
