@@ -16,6 +16,10 @@ public final class ProtocolViolation extends RuntimeException {
     /** The message when a large packet arrives so slowly that its buffered part must be discarded. */
     public static final String SLOW_PACKET = "timed out receiving a large packet";
 
+    /** The start of the message for a valid SUBSCRIBE or UNSUBSCRIBE that the heap cannot hold. The limit follows. */
+    public static final String TOO_MANY_FILTERS =
+            "too many Topic Filters in one packet; the limit for this node's heap is ";
+
     /** The message when the last packets of a closed connection are dropped at a limit of time or memory. */
     public static final String UNPROCESSED_INPUT = "dropped the unprocessed input of a closed connection";
 

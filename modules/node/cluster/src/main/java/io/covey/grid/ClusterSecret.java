@@ -81,7 +81,9 @@ public final class ClusterSecret {
         return Stream.of(parts).map(ByteBuffer::wrap).toList();
     }
 
-    /** Like {@link #mac(byte, byte[]...)}, for the remaining bytes of buffers, which are neither copied nor consumed. */
+    /**
+     * Like {@link #mac(byte, byte[]...)}, for the remaining bytes of buffers, which are neither copied nor consumed.
+     */
     public byte[] mac(byte purpose, List<ByteBuffer> parts) {
         try {
             Mac mac = Mac.getInstance(HMAC);

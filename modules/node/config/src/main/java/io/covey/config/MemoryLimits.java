@@ -79,7 +79,9 @@ public final class MemoryLimits {
         }
     }
 
-    /** Estimates the heap for overrides: a few copies of each text, its parsed rules, and all keys of each named entry. */
+    /**
+     * Estimates the heap for overrides: a few copies of each text, its parsed rules, and all keys of each named entry.
+     */
     private static long bytesOf(Map<String, String> overrides) {
         long bytes = 0;
         for (String value : overrides.values()) {

@@ -89,6 +89,8 @@ public enum ClientMessage {
             "the client sent a packet that is too large",
             "Raise mqtt.max-packet-size, or mqtt.max-connect-size for CONNECT"),
     SLOW_PACKET("a large packet arrived too slowly while the input buffers were full", "Raise mqtt.input-bytes"),
+    TOO_MANY_FILTERS(
+            "one packet had too many Topic Filters for the heap", "Send fewer filters per packet, or raise the heap"),
     UNPROCESSED_INPUT(
             "dropped the last packets of a closed connection, after 30 s or for lack of memory",
             "Make the client wait for a PUBACK before it closes, or raise its rate limit or mqtt.input-bytes"),

@@ -113,7 +113,10 @@ record Refusal(String why, String remedy) {
             case ProtocolViolation.HTTP -> ClientMessage.UNEXPECTED_HTTP.refusal();
             case ProtocolViolation.SLOW_PACKET -> ClientMessage.SLOW_PACKET.refusal();
             case ProtocolViolation.UNPROCESSED_INPUT -> ClientMessage.UNPROCESSED_INPUT.refusal();
-            default -> ClientMessage.PROTOCOL_VIOLATION.refusal(detail);
+            default ->
+                detail.startsWith(ProtocolViolation.TOO_MANY_FILTERS)
+                        ? ClientMessage.TOO_MANY_FILTERS.refusal()
+                        : ClientMessage.PROTOCOL_VIOLATION.refusal(detail);
         };
     }
 

@@ -41,6 +41,10 @@ final class AdminStore {
     private final WriteLock lock = new WriteLock(this);
     private volatile Consumer<Boolean> onSync = readAll -> {};
     private volatile Consumer<String> onBan = key -> {};
+
+    /** The size of the records at the first write, which a larger heap or an older release may have allowed. */
+    private long firstBytes = -1;
+
     private boolean isValid;
     private long version;
     private long syncedMillis;
@@ -197,8 +201,14 @@ final class AdminStore {
         }
     }
 
-    /** Rejects changes with which the records, which every node caches, would exceed their share of this node's heap. */
+    /**
+     * Rejects changes with which the records, which every node caches, would exceed their share of this node's heap.
+     */
     private void requireHeap(List<Change> changes) {
+        if (changes.stream().allMatch(change -> change.kind() == RecordKind.IDENTITY)) {
+            return; // the cluster's own records
+        }
+        firstBytes = firstBytes < 0 ? cache.bytes() : firstBytes;
         long added = 0;
         for (Change change : changes) {
             added += (change.value() == null ? 0 : RecordCache.bytesOf(change.kind(), change.toRecord(0)))
@@ -206,7 +216,9 @@ final class AdminStore {
         }
         long bytesMax = Runtime.getRuntime().maxMemory() / HEAP_DIVISOR;
         boolean isUrgent = changes.size() == 1 && added <= URGENT_BYTES_MAX;
-        if (added > 0 && cache.bytes() + added > bytesMax + (isUrgent ? bytesMax / URGENT_DIVISOR : 0)) {
+        if (added > 0
+                && cache.bytes() + added
+                        > (isUrgent ? Math.max(bytesMax, firstBytes) + bytesMax / URGENT_DIVISOR : bytesMax)) {
             throw new StoreFullException("the users, bans and other administrative records would exceed "
                     + (bytesMax >> 20) + " MiB, their share of this node's heap; none of these " + changes.size()
                     + " were stored; delete some, raise the heap of all nodes, or keep users in a password file or"

@@ -96,6 +96,9 @@ public final class Overrides {
 
     /** Throws a {@link ConfigurationException} if this node's heap is too small for the result of an edit. */
     public void requireCapacity(Edit edit) {
+        if (edit.set.size() == 1 && edit.set.keySet().iterator().next().matches(".*\\.(paused|suspended|deleted)")) {
+            return; // an operator needs these during an incident
+        }
         Map<String, String> before = stored();
         Map<String, String> after = new TreeMap<>(before);
         after.keySet().removeAll(edit.reset);

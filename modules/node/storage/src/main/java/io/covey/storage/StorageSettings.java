@@ -21,8 +21,10 @@ public record StorageSettings(
     /** The default sync interval. */
     public static final long SYNC_INTERVAL_MILLIS = 100;
 
-    /** The segment size. The log rolls to a new segment after the record that exceeds it. */
-    /** A recovery has two whole segments in memory, next to the buckets. */
+    /**
+     * The segment size. The log rolls to a new segment after the record that exceeds it. A recovery has two whole
+     * segments in memory, next to the buckets.
+     */
     static final int SEGMENT_BYTES =
             (int) Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 32);
 

@@ -15,7 +15,9 @@ final class BufferedMessages {
     /** The slot in {@link #references}, and the parts of a message that its own estimate omits. */
     private static final int MESSAGE_BYTES = 48;
 
-    /** A message up to this size enters {@link #references} only with its second receiver, or else counts twice. */
+    /**
+     * A message up to this size enters {@link #references} only with two successive receivers. Others count it in full.
+     */
     private static final int SMALL_BYTES_MAX = 512;
 
     private static final int KEPT_TABLE_MAX = 4_096;

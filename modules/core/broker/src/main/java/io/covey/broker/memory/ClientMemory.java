@@ -17,6 +17,11 @@ public final class ClientMemory {
     /** A Will or kept topics of this size are part of an ordinary connection. */
     private static final int ORDINARY_BYTES = 1 << 10;
 
+    /**
+     * About a thousand filters. A SUBSCRIBE up to this size is rejected only in a flood, because clients rarely retry.
+     */
+    private static final int ORDINARY_SUBSCRIBE_BYTES = 1 << 20;
+
     /** The bookkeeping of a pending publish. */
     private static final int PUBLICATION_BYTES = 192;
     /** A bucket decodes a retained message up to about this size for each reader, so no other client shares it. */
@@ -86,12 +91,17 @@ public final class ClientMemory {
      * added, so a large packet could otherwise exceed the limit by its whole size.
      */
     public boolean tryReserve(long bytes) {
-        return shard.account().admitsGrowth(bytes) && shard.tryReserve(bytes);
+        NodeAccount account = shard.account();
+        boolean admitted = bytes <= ORDINARY_SUBSCRIBE_BYTES
+                ? account.reservedBytes() <= account.limit() / 2
+                : account.admitsGrowth(bytes);
+        shard.addReserved(admitted ? bytes : 0);
+        return admitted;
     }
 
-    /** Ends a reservation, since the subscriptions count by themselves now. */
+    /** Releases a reservation, since the subscriptions count by themselves now. */
     public void releaseReserved(long bytes) {
-        shard.releaseReserved(bytes);
+        shard.addReserved(-bytes);
     }
 
     /** Returns whether the operator prefers dropping data to rejecting publishers. */

@@ -1,7 +1,6 @@
 package io.covey.broker.memory;
 
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
@@ -29,7 +28,7 @@ public final class NodeAccount {
     private final long limit;
     private final long bytesMax;
     private final StoredMemory stored;
-    private final AtomicLong requestBytes = new AtomicLong();
+    private volatile long requestBytes;
     private volatile List<ShardMemory> shards = List.of();
     private volatile LongSupplier sourceBytes = () -> 0;
     private volatile LongSupplier routeBytes = () -> 0;
@@ -57,26 +56,37 @@ public final class NodeAccount {
         sourceBytes = bytes;
     }
 
-    /** Charges or releases the memory of requests to the management port, and of large SUBSCRIBEs. */
+    /** Charges or releases the memory of requests to the management port. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only the management event loop writes it
     public void addRequestBytes(long added) {
-        requestBytes.addAndGet(added);
+        requestBytes = requestBytes + added;
     }
 
-    /** Returns what such requests may hold on an otherwise empty node. */
+    /** Returns what REST requests and the shards' reservations may hold together on an otherwise empty node. */
     public long requestBytesMax() {
         return forRequests(bytesMax);
     }
 
-    /** Returns how much more such requests may hold now. */
+    /** Returns how much more REST requests and the shards' reservations may hold now. */
     public long freeForRequests() {
-        long held = requestBytes.get();
+        long held = heldByRequests();
         return forRequests(Math.max(workingBytes(), bytesMax - bytes() + held)) - held;
     }
 
-    /** Returns whether long-lived state can grow by this much in one step, and by what all pending requests may add. */
+    /** Returns what REST requests and the shards' reservations hold now, and will soon release. */
+    public long heldByRequests() {
+        return requestBytes + reservedBytes();
+    }
+
+    /** Returns the shards' reservations. They belong to an incarnation, which may end without releasing them. */
+    long reservedBytes() {
+        return shards.stream().mapToLong(ShardMemory::reservedBytes).sum();
+    }
+
+    /** Returns whether long-lived state can grow by this much in one step, and by what pending SUBSCRIBEs may add. */
     boolean admitsGrowth(long added) {
-        long state = MemoryKind.STATE.stream().mapToLong(this::bytes).sum();
-        return state + requestBytes.get() + added <= limit;
+        long state = MemoryKind.STATE.stream().mapToLong(this::ownBytes).sum();
+        return state + reservedBytes() + added <= limit && added <= freeForRequests();
     }
 
     /** Leaves a quarter of the free memory to the clients' traffic. */
@@ -113,7 +123,7 @@ public final class NodeAccount {
 
     /** Returns the use of a kind outside the replicas and the route table. */
     public long unstoredBytes(MemoryKind kind) {
-        long bytes = kind == MemoryKind.INCOMING ? sourceBytes.getAsLong() + requestBytes.get() : 0;
+        long bytes = kind == MemoryKind.INCOMING ? sourceBytes.getAsLong() + requestBytes : 0;
 
         List<ShardMemory> all = shards;
         for (int i = 0; i < all.size(); i++) {

@@ -51,6 +51,7 @@ public final class ShardMemory {
     private volatile long cachedBytes;
 
     private volatile long sharedIncomingBytes;
+    private volatile long reservedBytes;
     private volatile long subscriptionBytes;
     private volatile long connectionBytes;
 
@@ -95,7 +96,7 @@ public final class ShardMemory {
     long bytes(MemoryKind kind) {
         return switch (kind) {
             case BUFFERS -> sharedBufferBytes;
-            case INCOMING -> sharedIncomingBytes;
+            case INCOMING -> sharedIncomingBytes + reservedBytes;
             case SUBSCRIPTIONS -> subscriptionBytes;
             case CONNECTIONS -> connectionBytes;
             case SESSIONS, RETAINED, DELAYED, QUEUES -> 0;
@@ -131,15 +132,35 @@ public final class ShardMemory {
         }
     }
 
-    /** Reserves memory for what one packet is about to add, which other checks would see too late, or returns false. */
+    /** Charges or releases what one packet is about to add, which other checks would see too late. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only this loop writes it
+    public void addReserved(long added) {
+        reservedBytes = reservedBytes + added;
+    }
+
+    long reservedBytes() {
+        return reservedBytes;
+    }
+
+    /** Reserves memory if it is free. Concurrent reservations leave half of it to REST requests. */
     public boolean tryReserve(long bytes) {
-        boolean admitted = bytes <= account.freeForRequests();
-        account.addRequestBytes(admitted ? bytes : 0);
+        boolean admitted = account.reservedBytes() + bytes <= account.freeForRequests();
+        addReserved(admitted ? bytes : 0);
         return admitted;
     }
 
-    public void releaseReserved(long bytes) {
-        account.addRequestBytes(-bytes);
+    /** Returns whether a failed {@link #tryReserve} can succeed once the other reservations are released. */
+    public boolean isReservedByOthers(long bytes) {
+        return bytes <= account.freeForRequests() + account.reservedBytes();
+    }
+
+    /** Runs a task that waits for reservations, after a short delay. */
+    public void retryLater(Runnable task) {
+        loop.schedule(RECHECK_MICROS, () -> {
+            if (status.mayServe()) {
+                task.run();
+            }
+        });
     }
 
     void addIncoming(long added) {

@@ -89,7 +89,7 @@ public final class FanOut {
      */
     @Nullable
     BackPressureSource start(Publication publication, RouteCache.Destinations to, long nowMillis) {
-        if (!to.shared().isEmpty() && !reserveCopies(publication, to.shared().size())) {
+        if (!to.shared().isEmpty() && publication.releaseCopies == null && bytesToReserve(publication, to) > 0) {
             publication.reject(QuotaReason.NODE);
             return null;
         }
@@ -117,16 +117,27 @@ public final class FanOut {
         return to.shared().isEmpty() ? congested : either(congested, toGroups(publication, to, appends));
     }
 
-    /** Each group queues and counts its own copy, so one message to thousands could exceed the memory limit many times. */
-    private boolean reserveCopies(Publication publication, int groups) {
-        Message message = publication.message;
-        long bytes = (long) groups * (ENTRY_BYTES + (Message.isLarge(message.payload()) ? 0 : message.sizeBytes()));
-        if (bytes <= UNRESERVED_BYTES_MAX || message.qos() == QoS.AT_MOST_ONCE) {
+    /**
+     * Reserves memory for the groups' copies of a message, which could exceed the memory limit many times [bounded
+     * resources]. Returns true if the publication is suspended until others are confirmed. {@link #start} rejects one
+     * that does not fit even alone.
+     */
+    boolean suspendsForCopies(Publication publication, RouteCache.Destinations to) {
+        long bytes = bytesToReserve(publication, to);
+        if (bytes > 0 && memory.tryReserve(bytes)) {
+            publication.releaseCopies = () -> memory.addReserved(-bytes);
+        } else if (bytes > 0 && memory.isReservedByOthers(bytes)) {
+            memory.retryLater(publication.suspend());
             return true;
         }
-        boolean reserved = memory.tryReserve(bytes); // [bounded resources]
-        publication.releaseCopies = reserved ? () -> memory.releaseReserved(bytes) : null;
-        return reserved;
+        return false;
+    }
+
+    private static long bytesToReserve(Publication publication, RouteCache.Destinations to) {
+        Message message = publication.message;
+        long bytes = (long) to.shared().size()
+                * (ENTRY_BYTES + (Message.isLarge(message.payload()) ? 0 : message.sizeBytes()));
+        return bytes <= UNRESERVED_BYTES_MAX || message.qos() == QoS.AT_MOST_ONCE ? 0 : bytes;
     }
 
     private static @Nullable BackPressureSource either(

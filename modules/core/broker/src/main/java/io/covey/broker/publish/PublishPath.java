@@ -112,7 +112,11 @@ public final class PublishPath {
         for (int i = 0; i < publication.hooks.length && wait == null; i++) {
             wait = publication.hooks[i].beforeDispatch();
         }
-        return wait == null && broadcasts.suspends(publication, to) ? PublishWait.BROADCAST_WINDOW : wait;
+        return wait == null
+                        && (broadcasts.suspends(publication, to)
+                                || (!to.shared().isEmpty() && fanOut.suspendsForCopies(publication, to)))
+                ? PublishWait.BROADCAST_WINDOW
+                : wait;
     }
 
     /**

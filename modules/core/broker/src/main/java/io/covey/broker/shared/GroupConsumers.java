@@ -35,7 +35,7 @@ public final class GroupConsumers {
     final Lanes lanes;
     final HintRouter hints;
     final SharedPolicies policies;
-    private final ShardStatus status;
+    final ShardStatus status;
     private final NodeState state;
     private final NodeLink link;
     private final Map<Long, LoanFeed> feeds = new HashMap<>();

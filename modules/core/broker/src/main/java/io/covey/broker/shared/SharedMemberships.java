@@ -41,7 +41,7 @@ public final class SharedMemberships {
     /** With more active subscriptions, one pass over them serves many events, and takes a bounded share of the time. */
     private static final int IMMEDIATE_PUMP_MAX = 64;
 
-    /** Such passes are a microsecond apart for every few subscriptions, which is several times their duration. */
+    /** The pause between scheduled passes is a microsecond per this many subscriptions, several times a pass. */
     private static final int SUBSCRIPTIONS_PER_MICRO = 8;
 
     private final GroupMember connection;
@@ -284,13 +284,18 @@ public final class SharedMemberships {
 
     /** Sends the lent messages that the client can take now. Call it whenever it may have gained capacity. */
     public void pump() {
+        if (active.isEmpty()) {
+            return;
+        }
         if (active.size() <= IMMEDIATE_PUMP_MAX) {
             pumpNow();
         } else if (!isPumpScheduled) {
             isPumpScheduled = true;
             shard.loop.schedule(active.size() / SUBSCRIPTIONS_PER_MICRO, () -> {
                 isPumpScheduled = false;
-                pumpNow();
+                if (shard.status.mayServe()) {
+                    pumpNow();
+                }
             });
         }
     }

@@ -323,4 +323,37 @@ class NodeAccountTest {
                 .containsExactly(Set.of(ReasonCode.QUOTA_EXCEEDED), Set.of(ReasonCode.GRANTED_QOS_1));
         assertThat(account.bytes(MemoryKind.INCOMING)).isZero();
     }
+
+    @Test
+    void aBurstForManyGroupsWaitsInsteadOfBeingRejected() {
+        TestClient member = inGroups(40);
+        List<TestClient> publishers = IntStream.range(0, 10)
+                .mapToObj(i -> node.client().connect("p" + i, true, 0))
+                .toList();
+
+        publishers.forEach(publisher -> publisher.publish("jobs", "x".repeat(30_000), QOS, false));
+        cluster.time.pass(5_000);
+
+        assertThat(publishers.stream().flatMap(publisher -> publisher.all(PubAck.class).stream()))
+                .extracting(PubAck::reason)
+                .hasSize(10)
+                .containsOnly(ReasonCode.SUCCESS);
+        assertThat(member.deliveries).hasSize(400);
+    }
+
+    @Test
+    void aGatewaySubscribesWhileAnImportHoldsTheFreeMemory() {
+        account.addRequestBytes(account.freeForRequests());
+        TestClient client = node.client().connect("gateway", true, 0);
+
+        client.packet(new Subscribe(
+                1,
+                Properties.EMPTY,
+                IntStream.range(0, 500)
+                        .mapToObj(i -> new SubscriptionRequest("t/" + i, QOS, false, false, 0))
+                        .toList()));
+        cluster.time.pass(1_000);
+
+        assertThat(client.all(SubAck.class).get(0).reasons()).containsOnly(ReasonCode.GRANTED_QOS_1);
+    }
 }

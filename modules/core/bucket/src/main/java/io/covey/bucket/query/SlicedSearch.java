@@ -82,13 +82,14 @@ public final class SlicedSearch {
         if (query instanceof RankedQuery.Selected wanted) {
             Scan<Result.SessionSummary> scan = new Scan<>(slice, wanted);
             SessionSelection selection = wanted.selection();
-            SessionSieve sieve = new SessionSieve(sessions.store(), selection, null, scan.found, nowMillis);
+            DormantSessionFilter dormant =
+                    new DormantSessionFilter(sessions.store(), selection, null, scan.found, nowMillis);
             return scanSessions(
                     scan,
                     selection.clientIds(),
                     entry -> false,
                     entry -> offer(
-                            scan, sieve, entry, session -> maintenance.isSelected(selection, session, nowMillis)));
+                            scan, dormant, entry, session -> maintenance.isSelected(selection, session, nowMillis)));
         }
         if (query instanceof RankedQuery.Subscriptions wanted) {
             Scan<Result.MatchingSubscription> scan = new Scan<>(slice, wanted);
@@ -117,13 +118,13 @@ public final class SlicedSearch {
                 && !slice.paged()
                 && query.key() == RankedQuery.SessionKey.CLIENT_ID
                 && !query.descending();
-        SessionSieve sieve = SessionSieve.of(sessions.store(), query.filter(), scan.found, nowMillis);
+        DormantSessionFilter dormant = DormantSessionFilter.of(sessions.store(), query.filter(), scan.found, nowMillis);
         Result.RankedSlice found = scanSessions(
                 scan,
                 query.filter().clientIds(),
                 entry -> endsEarly && follows(entry, scan.found.last()),
                 entry -> offer(
-                        scan, sieve, entry, session -> SessionMatcher.matches(query.filter(), session, nowMillis)));
+                        scan, dormant, entry, session -> SessionMatcher.matches(query.filter(), session, nowMillis)));
         return endsEarly
                 ? new Result.RankedSlice(
                         found.more() ? 0 : known.getAsInt(), found.first(), found.more(), found.after())
@@ -155,10 +156,10 @@ public final class SlicedSearch {
 
     private int offer(
             Scan<Result.SessionSummary> scan,
-            SessionSieve sieve,
+            DormantSessionFilter dormant,
             SessionIndex.Entry entry,
             Predicate<SessionState> matches) {
-        if (!sieve.settles(entry)) {
+        if (!dormant.handlesUndecoded(entry)) {
             SessionState session = sessions.store().peek(entry.slot());
             if (matches.test(session)) {
                 scan.found.add(describe(session));

@@ -247,7 +247,8 @@ final class RetainedIndex {
     }
 
     private IntPredicate isAfter(byte[] topic) {
-        return slot -> compare(slot, topic) > 0;
+        LevelIndex.Comparison order = (bytes, from, length) -> TopicOrder.compareUtf8(bytes, from, length, topic);
+        return slot -> compare(slot, order) > 0;
     }
 
     /** Compares the topic in a slot with another one in UTF-8. */

@@ -142,8 +142,8 @@ public final class RouteCounts implements RouteFeed.Origin {
     }
 
     /**
-     * Returns the filters as parts of one text. A starting node lists all partitions concurrently, and a string for each
-     * filter would take several times the memory of the dormant sessions.
+     * Returns a list that stores the filters in one string. A starting node lists all partitions concurrently, and a
+     * string for each filter would take several times the memory of the dormant sessions.
      */
     private static List<String> packed(List<String> filters) {
         String text = String.join("", filters);

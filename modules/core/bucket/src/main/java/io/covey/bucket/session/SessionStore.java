@@ -240,15 +240,15 @@ public final class SessionStore {
     }
 
     /** What a search can know about a dormant session without decoding it. */
-    public record Outline(long disconnectedAtMillis, long messagesMax, long bytesMax) {}
+    public record DormantSummary(long disconnectedAtMillis, long messagesMax, long bytesMax) {}
 
-    /** Returns the outline of a dormant session, or null if the session is decoded or has withheld messages. */
-    public @Nullable Outline outlineAt(int slot) {
+    /** Returns the summary of a dormant session, or null if the session is decoded or has withheld messages. */
+    public @Nullable DormantSummary dormantSummaryAt(int slot) {
         if (mayHave(DormantIndex.Trait.WITHHOLDS, slot)) {
             return null;
         }
         DormantQueueSizes sizes = audiences.dormantSizes();
-        return new Outline(
+        return new DormantSummary(
                 SessionSnapshot.readDisconnectedAt(EncodedSession.reader(slots.get(slot))),
                 sizes.messagesMax(slot),
                 sizes.bytesMax(slot));

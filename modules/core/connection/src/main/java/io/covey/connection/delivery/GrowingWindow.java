@@ -8,6 +8,7 @@ final class GrowingWindow {
     static final int WINDOW_MAX = 16_384;
     static final int GROW_WITHIN_MILLIS = 50;
     static final int SHRINK_AFTER_MILLIS = 200;
+    static final int IDLE_MILLIS = 1_000;
 
     private final int windowMin;
     private int acknowledged;
@@ -16,6 +17,11 @@ final class GrowingWindow {
     GrowingWindow(int windowMin, long nowMillis) {
         this.windowMin = windowMin;
         this.sinceMillis = nowMillis;
+    }
+
+    /** Returns the window for a message that is sent while none is in flight. */
+    int restarted(int window, long nowMillis) {
+        return nowMillis - sinceMillis > IDLE_MILLIS ? windowMin : window;
     }
 
     /** Counts a PUBACK, and returns the next window. */

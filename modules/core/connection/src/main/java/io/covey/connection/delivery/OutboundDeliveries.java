@@ -489,6 +489,9 @@ public final class OutboundDeliveries {
         if (qos == QoS.EXACTLY_ONCE && parameters.bridge() && !parameters.isV5()) {
             receiveMaximum = Math.min(receiveMaximum, BRIDGE_QOS_2_WINDOW);
         }
+        if (growing != null && window.inFlight() == 0) {
+            receiveMaximum = growing.restarted(receiveMaximum, nowMillis);
+        }
         window.published(sequence, qos);
         // [MQTT-3.3.1-1] [MQTT-4.3.2-2] [MQTT-4.3.3-2] [MQTT-3.3.1-3]
         output.sendPublish(delivery, QueueEntry.packetId(sequence), dup, alias(delivery));

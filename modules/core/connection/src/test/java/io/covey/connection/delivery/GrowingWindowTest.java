@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.covey.connection.TestClient;
 import io.covey.connection.TestSettings;
 import io.covey.protocol.Property;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -45,6 +46,17 @@ class GrowingWindowTest {
 
         assertThat(acknowledge(client, 20_000, 1_000)).isEqualTo(GrowingWindow.WINDOW_MAX);
         assertThat(acknowledge(client, 20_000, 1)).isEqualTo(USUAL);
+    }
+
+    @Test
+    void startsSmallAgainAfterAPause() {
+        TestClient client = flooded(v3());
+        assertThat(acknowledge(client, 65_000, 1_000)).isZero();
+
+        client.nowMillis += 2 * GrowingWindow.IDLE_MILLIS;
+        IntStream.range(0, 500).forEach(i -> client.deliver(1, "t"));
+
+        assertThat(client.topics()).hasSize(USUAL);
     }
 
     @Test

@@ -185,9 +185,7 @@ public final class PacketDecoder {
     private String filter(int index, String section) {
         if (index == filtersMax) {
             throw new ProtocolViolation(
-                    ReasonCode.QUOTA_EXCEEDED,
-                    section,
-                    "too many Topic Filters in one packet; the limit for this node's heap is " + filtersMax);
+                    ReasonCode.QUOTA_EXCEEDED, section, ProtocolViolation.TOO_MANY_FILTERS + filtersMax);
         }
         return TopicFilters.canonical(reader.string());
     }

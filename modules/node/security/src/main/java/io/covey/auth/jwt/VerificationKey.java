@@ -54,7 +54,11 @@ final class VerificationKey {
         this.jwk = jwk;
         algorithms = algorithmsOf(key);
         boolean isOnCurve = !algorithms.isEmpty() && (key instanceof ECPublicKey || key instanceof EdECPublicKey);
-        point = isOnCurve ? PublicKeyFactory.createKey(key.getEncoded()) : null;
+        try {
+            point = isOnCurve ? PublicKeyFactory.createKey(key.getEncoded()) : null;
+        } catch (IllegalArgumentException invalid) {
+            throw new IOException("the key is not a point of its curve", invalid);
+        }
     }
 
     private static Set<JWSAlgorithm> algorithmsOf(Key key) {

@@ -89,10 +89,13 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
     /** How often a large packet checks whether there is memory for it. */
     private static final long THROTTLE_POLL_MILLIS = 10;
 
-    /** The filters of one packet then take at most a thirtieth of the heap while it is decoded. */
+    /** The limit of filters in one packet, which keeps the decoded packet below a thirtieth of the heap. */
     private static final int FILTERS_MAX = (int) Math.min(Runtime.getRuntime().maxMemory() >> 12, Integer.MAX_VALUE);
 
-    /** This many packets of one read share a time, which also decides whether the node holds its lease. */
+    /**
+     * This many packets of one read share a clock reading. It also decides whether the node holds its lease, which is
+     * safe because all of them had arrived by then [lease required to serve].
+     */
     private static final int PACKETS_PER_CLOCK_READING = 32;
 
     private enum Phase {
@@ -310,7 +313,7 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
                     break;
                 }
                 if (packets % PACKETS_PER_CLOCK_READING == 0) {
-                    loop.holdClocks();
+                    loop.cacheClocks();
                 }
                 loop.traffic().packetReceived();
                 disconnectReceived =
@@ -327,7 +330,7 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
                 }
             }
         } finally {
-            loop.releaseClocks();
+            loop.uncacheClocks();
             decoding = false;
             releaseReservation();
         }

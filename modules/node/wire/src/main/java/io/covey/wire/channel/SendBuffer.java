@@ -21,7 +21,7 @@ public final class SendBuffer {
     /** Up to this size, copying a payload after its header is cheaper than writing it as a separate buffer. */
     static final int COPIED_PAYLOAD_BYTES_MAX = 2048;
 
-    /** The size up to which that holds for a payload's first receiver. Further receivers share one copy. */
+    /** A payload up to this size is copied for its first receiver. Further receivers share one copy. */
     private static final int FIRST_COPY_BYTES_MAX = 16 << 10;
 
     /** The flush threshold. The kernel's cost is mostly per segment, which has at most 64 KiB. */

@@ -74,11 +74,11 @@ public final class VertxEventLoop implements EventLoop {
     private byte @Nullable [] sharedPayload;
     private @Nullable ByteBuf sharedBytes;
 
-    /** The loop's thread while it holds the clocks, otherwise null. Other threads never find themselves here. */
-    private @Nullable Thread holdsClocks;
+    /** The loop's thread while it caches the clocks, otherwise null. Other threads never find themselves here. */
+    private @Nullable Thread cachesClocks;
 
-    private long heldNanos;
-    private long heldClusterMillis;
+    private long cachedNanos;
+    private long cachedClusterMillis;
 
     VertxEventLoop(
             int shard,
@@ -262,7 +262,10 @@ public final class VertxEventLoop implements EventLoop {
         return true;
     }
 
-    /** Returns one copy in direct memory of the payload of {@link #isFirstReceiver}, for all further receivers to release. */
+    /**
+     * Returns one copy in direct memory of the payload of {@link #isFirstReceiver}, for all further receivers to
+     * release.
+     */
     public ByteBuf sharedPayload(ByteBufAllocator allocator) {
         if (sharedBytes == null) {
             byte[] payload = Objects.requireNonNull(sharedPayload);
@@ -309,22 +312,24 @@ public final class VertxEventLoop implements EventLoop {
     }
 
     private long monotonicNanos() {
-        return areClocksHeld() ? heldNanos : System.nanoTime();
+        return areClocksCached() ? cachedNanos : System.nanoTime();
     }
 
-    private boolean areClocksHeld() {
-        return holdsClocks == Thread.currentThread();
+    private boolean areClocksCached() {
+        return cachesClocks == Thread.currentThread();
     }
 
-    /** Reads the clocks, which then return these values until {@link #releaseClocks}. A packet needs several readings. */
-    public void holdClocks() {
-        heldNanos = System.nanoTime();
-        heldClusterMillis = clusterMillis.getAsLong();
-        holdsClocks = Thread.currentThread();
+    /**
+     * Reads the clocks, which then return these values until {@link #uncacheClocks}. A packet needs several readings.
+     */
+    public void cacheClocks() {
+        cachedNanos = System.nanoTime();
+        cachedClusterMillis = clusterMillis.getAsLong();
+        cachesClocks = Thread.currentThread();
     }
 
-    public void releaseClocks() {
-        holdsClocks = null;
+    public void uncacheClocks() {
+        cachesClocks = null;
     }
 
     @Override
@@ -345,7 +350,7 @@ public final class VertxEventLoop implements EventLoop {
 
     @Override
     public long clusterMillis() {
-        return areClocksHeld() ? heldClusterMillis : clusterMillis.getAsLong();
+        return areClocksCached() ? cachedClusterMillis : clusterMillis.getAsLong();
     }
 
     @Override

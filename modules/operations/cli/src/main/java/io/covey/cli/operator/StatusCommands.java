@@ -17,12 +17,15 @@ import io.covey.api.ConnectionTestApi.TestResult;
 import io.covey.api.DeadLettersApi;
 import io.covey.api.ExportApi;
 import io.covey.api.ExportApi.ExportedState;
+import io.covey.api.UsersApi;
+import io.covey.api.binding.ApiJson;
 import io.covey.api.health.HealthFinding;
 import io.covey.cli.rest.ApiResponse;
 import io.covey.cli.terminal.Table;
 import io.covey.cli.terminal.Terminal;
 import io.covey.config.ConfigurationException;
 import io.vertx.core.json.Json;
+import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -265,13 +268,13 @@ public final class StatusCommands {
             if (all && users) {
                 throw new ConfigurationException("--all and --users cannot be combined");
             }
-            Integer limit = all || json() ? null : UsersCommand.PAGE_USERS;
+            int limit = all || json() ? UsersApi.USERS_PER_RESPONSE_MAX : UsersCommand.PAGE_USERS;
             ApiResponse<ExportedState> response =
                     client().send(ExportApi.EXPORT, new ExportApi.ExportQuery(limit, null));
             if (json()) {
-                System.out.println(response.text());
+                System.out.println(ApiJson.format(withAllPages(response)));
             } else if (all) {
-                System.out.print(ExportFile.format(response.json()));
+                System.out.print(ExportFile.format(withAllPages(response)));
             } else if (users) {
                 Terminal.printFile(spec, response.value().passwordFile());
                 while (response.value().next() != null) {
@@ -289,6 +292,21 @@ public final class StatusCommands {
                 printOmitted(response.value());
             }
             return 0;
+        }
+
+        /** Appends the users of the further pages. A node with a small heap returns fewer than the limit. */
+        private JsonObject withAllPages(ApiResponse<ExportedState> first) throws InterruptedException {
+            JsonObject whole = first.json();
+            StringBuilder passwords = new StringBuilder(first.value().passwordFile());
+            for (String next = first.value().next(); next != null; ) {
+                ApiResponse<ExportedState> page = client().send(
+                                ExportApi.EXPORT, new ExportApi.ExportQuery(UsersApi.USERS_PER_RESPONSE_MAX, next));
+                passwords.append(page.value().passwordFile());
+                whole.getJsonArray("users").addAll(page.json().getJsonArray("users"));
+                next = page.value().next();
+            }
+            whole.remove("next");
+            return whole.put("passwordFile", passwords.toString());
         }
 
         private static void printOmitted(ExportedState state) {

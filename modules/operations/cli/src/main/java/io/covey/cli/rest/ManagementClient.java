@@ -40,6 +40,8 @@ public final class ManagementClient {
     private static final int UNAUTHORIZED = 401;
     private static final int NOT_FOUND = 404;
     private static final int PRECONDITION_FAILED = 412;
+    private static final int UNAVAILABLE = 503;
+    private static final int RETRIES_MAX = 20;
 
     private final String address;
     private final RequestCredentials credentials;
@@ -80,7 +82,9 @@ public final class ManagementClient {
         }
     }
 
-    /** Stops all clients. The JVM would wait 300 ms for their selector threads when it exits, and Java 17 has no close. */
+    /**
+     * Stops all clients. The JVM would wait 300 ms for their selector threads when it exits, and Java 17 has no close.
+     */
     public static void stopAll() {
         Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().endsWith("-SelectorManager"))
@@ -155,6 +159,10 @@ public final class ManagementClient {
                     .timeout(timeout)
                     .build();
             HttpResponse<String> response = await(request);
+            for (int retries = 0; retries < RETRIES_MAX && isRetryable(response); retries++) {
+                TimeUnit.SECONDS.sleep(1);
+                response = await(request);
+            }
             if (namesTokenFile(response)) {
                 return exchange(endpoint, path, body, version, emptyStatus);
             }
@@ -166,6 +174,15 @@ public final class ManagementClient {
         } catch (IOException | IllegalArgumentException | DecodeException failure) {
             throw errors.failed(failure);
         }
+    }
+
+    /**
+     * Returns whether the node has rejected the request before processing it, for example because others hold its
+     * memory.
+     */
+    private static boolean isRetryable(HttpResponse<?> response) {
+        return response.statusCode() == UNAVAILABLE
+                && response.headers().firstValue("Retry-After").isPresent();
     }
 
     /** Sends a request. If a query is late, says on standard error what the command is waiting for. */

@@ -32,8 +32,7 @@ import java.util.TreeMap;
  * {@link Administration#run}.
  */
 final class StateDocument {
-    private static final String USE_PAGES =
-            "; use `covey backup`, `covey export --users`, or limit and after in the REST API";
+    private static final String USE_PAGES = "; use `covey backup`, `covey export`, or limit and after in the REST API";
 
     /** A validated import. The settings are validated only when a node applies them. */
     record Parsed(Map<String, String> settings, StateImport records) {}
@@ -46,7 +45,7 @@ final class StateDocument {
             throw new ApiException(
                     "one export holds at most " + UsersApi.USERS_PER_RESPONSE_MAX + " users" + USE_PAGES);
         }
-        PageBudget budget = new PageBudget();
+        UserPageLimit budget = new UserPageLimit();
         List<ExportedUser> withRules = new ArrayList<>();
         StringBuilder passwords = new StringBuilder();
         String last = Objects.requireNonNullElse(query.after(), "");
@@ -82,7 +81,7 @@ final class StateDocument {
     }
 
     /** Adds a user that a line of a password file does not describe completely. */
-    private static void addProfile(List<ExportedUser> to, Users.Entry user, PageBudget budget) {
+    private static void addProfile(List<ExportedUser> to, Users.Entry user, UserPageLimit budget) {
         boolean noPassword = user.exists() && !user.hasPassword() && !user.isInFile();
         if (user.isDeleted()
                 || user.isRecreated()

@@ -112,7 +112,7 @@ public final class UserRoutes implements Routes {
         int max = Math.min(
                 Objects.requireNonNullElse(query.limit(), Integer.MAX_VALUE),
                 UsersApi.USERS_PER_RESPONSE_MAX + inFiles.size());
-        PageBudget budget = new PageBudget();
+        UserPageLimit budget = new UserPageLimit();
         List<User> page = new ArrayList<>();
         long matching = 0;
         String next = null;

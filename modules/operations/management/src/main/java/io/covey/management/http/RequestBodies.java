@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives the bodies of requests, and charges them to the node's memory account until their responses
- * [bounded resources]. A request that could never fit gets status 413, and one that does not fit now 503. Confined to the
+ * Receives the bodies of requests, and charges them to the node's memory account until their responses [bounded
+ * resources]. A request that could never fit gets status 413, and one that does not fit now 503. Confined to the
  * management event loop.
  */
 public final class RequestBodies implements Handler<RoutingContext> {
@@ -35,6 +35,7 @@ public final class RequestBodies implements Handler<RoutingContext> {
     /** The segments of an incomplete body have up to twice the size of their content. */
     private static final int BUFFER_COPIES = 2;
 
+    private static final int BAD_REQUEST = 400;
     private static final int TIMEOUT = 408;
     private static final int TOO_LARGE = 413;
     private static final int UNAVAILABLE = 503;
@@ -63,6 +64,9 @@ public final class RequestBodies implements Handler<RoutingContext> {
         String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
         boolean hasBody =
                 length == null ? request.headers().contains(HttpHeaders.TRANSFER_ENCODING) : !length.equals("0");
+        if (context.response().closed()) {
+            return; // the client has left during its authentication, so no end handler would run
+        }
         if (hasBody && !ApiRouter.isRead(request)) {
             new Upload(context).begin(length == null ? 0 : Long.parseLong(length)); // the decoder has validated it
         } else {
@@ -144,7 +148,10 @@ public final class RequestBodies implements Handler<RoutingContext> {
         /** Rejects the request unless a body of this length, which needs this much memory, is allowed. */
         private boolean admits(long length, long bytes) {
             if (length > cost.bytesMax()) {
-                reject(TOO_LARGE, "body_size", "the body must be at most " + cost.bytesMax() + " bytes");
+                reject(
+                        TOO_LARGE,
+                        "body_size",
+                        "the body must be at most " + cost.bytesMax() + " bytes; split the request");
             } else if (length <= SMALL_BYTES) {
                 return true;
             } else if (bytes > account.requestBytesMax()) {
@@ -152,13 +159,18 @@ public final class RequestBodies implements Handler<RoutingContext> {
                         TOO_LARGE,
                         "body_size",
                         "the request needs more than the " + (account.requestBytesMax() >> 20)
-                                + " MiB of memory that this node has for requests; split it, or raise the node's heap");
+                                + " MiB of memory that this node has for requests; split it, or raise the node's heap; `covey users import` and `covey sessions --import` send a large file in parts");
+            } else if (bytes > account.freeForRequests() + account.heldByRequests()) {
+                reject(
+                        UNAVAILABLE,
+                        "memory",
+                        "this node's memory is too full for a request of this size; delete users, sessions or messages, raise the node's heap, or split the request");
             } else if (bytes - charged > account.freeForRequests()) {
                 context.response().putHeader(HttpHeaders.RETRY_AFTER, "1");
                 reject(
                         UNAVAILABLE,
                         "memory",
-                        "this node has too little free memory for the request now; retry it, or split it");
+                        "other requests hold this node's free memory; retry the request, or split it");
             }
             return received != null;
         }
@@ -170,6 +182,9 @@ public final class RequestBodies implements Handler<RoutingContext> {
         }
 
         private void finish(boolean hasResponded) {
+            if (!isHandled && !context.response().headWritten()) {
+                context.response().setStatusCode(BAD_REQUEST); // for the audit log, whose end handler runs next
+            }
             if (isHandled && !hasResponded && charged > BodyCost.COPIES * SMALL_BYTES) {
                 context.vertx().setTimer(ABANDONED_MILLIS, late -> release());
             } else {

@@ -37,7 +37,7 @@ public final class ResponseMemory {
     private final Supplier<NodeAccount> accounts;
     private final Meters meters;
 
-    /** The queries that wait, by the first level of their path. These take turns, so that a flood delays only its own kind. */
+    /** The queries that wait, by the first level of their path. Round-robin lets a flood delay only its own path. */
     private final Map<String, Queue<RoutingContext>> waiting = new LinkedHashMap<>();
 
     private final Set<RoutingContext> running = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -48,7 +48,7 @@ public final class ResponseMemory {
         this.meters = meters;
     }
 
-    /** Makes the response to a request count. */
+    /** Registers a request, so that its response is charged to the account. */
     public void watch(RoutingContext context) {
         context.put(KEY, this).next();
     }
@@ -78,18 +78,26 @@ public final class ResponseMemory {
     }
 
     private void finished(RoutingContext context) {
-        if (running.remove(context) && !waiting.isEmpty()) {
+        if (!running.remove(context)) {
+            return;
+        }
+        while (!waiting.isEmpty()) {
             String kind = waiting.keySet().iterator().next();
             Queue<RoutingContext> queue = Objects.requireNonNull(waiting.remove(kind));
             RoutingContext next = queue.remove();
             if (!queue.isEmpty()) {
                 waiting.put(kind, queue);
             }
-            run(next);
+            if (!next.response().closed()) { // a route would never learn that it has to clean up
+                run(next);
+                return;
+            }
         }
     }
 
-    /** Ends a response. Returns false instead if it is that of a query, and unread ones have taken the memory for it. */
+    /**
+     * Ends a response. Returns false instead if it is that of a query, and unread ones have taken the memory for it.
+     */
     static boolean tryEnd(RoutingContext context, Buffer body) {
         ResponseMemory memory = context.get(KEY);
         if (memory == null || body.length() <= SMALL_BYTES) {

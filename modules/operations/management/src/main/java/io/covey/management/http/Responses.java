@@ -54,7 +54,7 @@ public final class Responses {
             context.response().setStatusCode(status).putHeader("content-type", contentType);
         }
         if (!ResponseMemory.tryEnd(context, BufferInternal.buffer(Unpooled.wrappedBuffer(body)))) {
-            error(context, UNAVAILABLE, "clients that do not read their responses hold this node's memory; retry");
+            error(context, UNAVAILABLE, "slow consumers of other responses hold this node's memory; retry");
         }
     }
 

@@ -34,7 +34,7 @@ public final class OperatorPublisher implements OperatorClient.Listener {
     private Map<Integer, Result> results = new HashMap<>();
 
     /** Where the client waits for another request; null if it disconnects after this one. */
-    private @Nullable IdlePublishers pool;
+    private @Nullable PublisherPool pool;
 
     private @Nullable OperatorClient connected;
 
@@ -100,7 +100,7 @@ public final class OperatorPublisher implements OperatorClient.Listener {
     }
 
     /** Like {@link #begin}, with a client that afterwards waits in the pool until {@link #retire}. */
-    static OperatorPublisher beginReusable(IdlePublishers pool, List<Publish> messages, Consumer<Outcome> done) {
+    static OperatorPublisher beginReusable(PublisherPool pool, List<Publish> messages, Consumer<Outcome> done) {
         OperatorPublisher publisher = new OperatorPublisher(messages, done);
         publisher.pool = pool;
         OperatorClient.connect(pool.node, pool.loop, publisher);

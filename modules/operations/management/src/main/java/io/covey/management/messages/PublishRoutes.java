@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +53,7 @@ public final class PublishRoutes implements Routes {
     private final RunningBroker broker;
 
     private final WaitingPublishes waiting;
-    private @Nullable IdlePublishers idle;
+    private @Nullable PublisherPool idle;
 
     public PublishRoutes(RunningBroker broker, Meters meters, PayloadViews payloads, ReceiverSearch receivers) {
         this.waiting = new WaitingPublishes(broker, meters, payloads, receivers);
@@ -203,7 +204,7 @@ public final class PublishRoutes implements Routes {
         Node node = broker.requireServing();
         Context own = reply.context().vertx().getOrCreateContext();
         var loop = broker.operatorLoop();
-        IdlePublishers publishers = idle != null && idle.node.equals(node) ? idle : new IdlePublishers(node, loop);
+        PublisherPool publishers = idle != null && idle.node.equals(node) ? idle : new PublisherPool(node, loop);
         idle = publishers;
         loop.submit(() -> {
             for (int i = 0; i < messages.size(); i++) {
@@ -217,7 +218,14 @@ public final class PublishRoutes implements Routes {
             }
             List<Publish> sent =
                     messages.stream().map(each -> withId(each, node)).toList();
-            publishers.publish(sent, outcome -> own.runOnContext(back -> done.accept(sent, outcome)));
+            Consumer<OperatorPublisher.Outcome> respond =
+                    outcome -> own.runOnContext(back -> done.accept(sent, outcome));
+            if (messages.size() > 1 && messages.stream().anyMatch(each -> Message.idOf(each.properties()) != null)) {
+                // [message ordering] A client keeps the publisher that it derives from its first id, as a retry must.
+                OperatorPublisher.begin(node, loop, sent, respond);
+            } else {
+                publishers.publish(sent, respond);
+            }
         });
     }
 

@@ -16,6 +16,9 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
@@ -34,10 +37,15 @@ class RequestBodiesTest {
     private final NodeAccount account = new NodeAccount(LIMIT, LIMIT, StoredMemory.NONE);
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final BlockingQueue<Integer> statuses = new LinkedBlockingQueue<>();
     private final int port;
 
     RequestBodiesTest() {
         Router router = Router.router(vertx);
+        router.route().handler(context -> {
+            context.addEndHandler(ended -> statuses.add(context.response().getStatusCode()));
+            context.next();
+        });
         router.route().handler(new RequestBodies(path -> new BodyCost(1 << 20, 900, 256), () -> account, new Meters()));
         router.route().handler(context -> context.end(RequestBodies.of(context)));
         port = vertx.createHttpServer()
@@ -103,6 +111,9 @@ class RequestBodiesTest {
             assertThat(post("{}").statusCode()).isEqualTo(200);
         }
         awaitHeld(bytes -> bytes == 0);
+        assertThat(List.of(statuses.take(), statuses.take(), statuses.take()))
+                .as("an aborted upload is no success")
+                .containsExactly(503, 200, 400);
         assertThat(post(large).statusCode()).isEqualTo(200);
     }
 }

@@ -36,15 +36,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Sends large and numerous requests and packets to a node with 128 MiB of heap [bounded resources]. Each must be served or
- * rejected, other clients must be served meanwhile, and the node must start again with what it has accepted.
- * {@code -Dcovey.inputs=REGEX} selects cases, and {@code -Dcovey.seed} replays the sizes.
+ * Sends large and numerous requests and packets to a node with 128 MiB of heap [bounded resources]. Each must be served
+ * or rejected, other clients must be served meanwhile, and the node must start again with what it has accepted. {@code
+ * -Dcovey.inputs=REGEX} selects cases, and {@code -Dcovey.seed} replays the sizes.
  */
 @Tag("memory")
 @Timeout(300)
@@ -329,5 +330,25 @@ class HugeInputsTest {
                 + codes.stream().collect(Collectors.groupingBy(code -> code, Collectors.counting())));
         assertThat(codes).isSubsetOf(1, 0x97);
         return !codes.contains(0x97);
+    }
+
+    @Test
+    void messageStreamsAreLimitedAndFreedWhenTheirClientsLeave() throws Exception {
+        String path = "/api/v1/subscribe?filter=a&seconds=60";
+        for (int i = 0; i < 32; i++) {
+            assertThat(new String(
+                            sendRaw("GET " + path, "\r\n").getInputStream().readNBytes(12), UTF_8))
+                    .isEqualTo("HTTP/1.1 200");
+        }
+        assertThat(response(request(path).build()).join().body()).contains("limit of 32 message streams");
+
+        opened.get(0).close();
+
+        Waiting.atMost(RESPONSE_TIME_MAX)
+                .until(() ->
+                        response(request("/api/v1/subscribe?filter=a&seconds=1").build())
+                                        .join()
+                                        .statusCode()
+                                == 200);
     }
 }

@@ -1072,6 +1072,8 @@ const messages = {
 
   'remedy.packet_too_large': '请增大 mqtt.max-packet-size（CONNECT 报文为 mqtt.max-connect-size）',
 
+  'cause.too_many_filters': '单个报文中的主题过滤器过多，超出堆内存的限制',
+  'remedy.too_many_filters': '请减少每个报文中的过滤器数量，或增大堆内存',
   'cause.slow_packet': '输入缓冲区已满，且大报文传输过慢',
 
   'remedy.slow_packet': '请增大 mqtt.input-bytes',

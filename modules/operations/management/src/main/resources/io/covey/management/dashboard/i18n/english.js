@@ -1073,6 +1073,8 @@ const messages = {
 
   'remedy.packet_too_large': 'Raise mqtt.max-packet-size, or mqtt.max-connect-size for CONNECT',
 
+  'cause.too_many_filters': 'one packet had too many Topic Filters for the heap',
+  'remedy.too_many_filters': 'Send fewer filters per packet, or raise the heap',
   'cause.slow_packet': 'a large packet arrived too slowly while the input buffers were full',
 
   'remedy.slow_packet': 'Raise mqtt.input-bytes',

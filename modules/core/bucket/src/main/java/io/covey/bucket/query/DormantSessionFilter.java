@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Spares a search the decoding of the dormant sessions that do not match, or that match but sort too late. The result
  * of the search is the same without it, so replicas agree although different sessions are dormant on each.
  */
-final class SessionSieve {
+final class DormantSessionFilter {
     private final SessionStore store;
     private final SessionSelection selection;
     private final Ranking<Result.SessionSummary> found;
@@ -20,7 +20,7 @@ final class SessionSieve {
     private final @Nullable SessionFilter filter;
 
     /** @param filter further criteria, or null if the selection is all */
-    SessionSieve(
+    DormantSessionFilter(
             SessionStore store,
             SessionSelection selection,
             @Nullable SessionFilter filter,
@@ -33,30 +33,30 @@ final class SessionSieve {
         this.nowMillis = nowMillis;
     }
 
-    static SessionSieve of(
+    static DormantSessionFilter of(
             SessionStore store, SessionFilter filter, Ranking<Result.SessionSummary> found, long nowMillis) {
         long offlineMillisMin = filter.presence() == SessionFilter.ConnectionState.AWAY
                 ? filter.offlineMillisMin()
                 : SessionSelection.ALSO_CONNECTED;
-        return new SessionSieve(
+        return new DormantSessionFilter(
                 store, new SessionSelection(filter.clientIds(), true, offlineMillisMin), filter, found, nowMillis);
     }
 
     /** Returns false if the session must be decoded. Otherwise counts it if it matches. */
-    boolean settles(SessionIndex.Entry entry) {
+    boolean handlesUndecoded(SessionIndex.Entry entry) {
         String clientId = entry.clientId();
         if (!selection.matchesClientId(clientId)) {
             return true;
         }
-        SessionStore.Outline outline = store.outlineAt(entry.slot());
-        if (outline == null || SessionKind.of(clientId) != SessionKind.CLIENT) {
+        SessionStore.DormantSummary known = store.dormantSummaryAt(entry.slot());
+        if (known == null || SessionKind.of(clientId) != SessionKind.CLIENT) {
             return false;
         }
-        if (isExcluded(outline)) {
+        if (isExcluded(known)) {
             return true;
         }
         boolean mayBeKept =
-                found.keeps(summary(clientId, outline, 0)) || found.keeps(summary(clientId, outline, Long.MAX_VALUE));
+                found.keeps(summary(clientId, known, 0)) || found.keeps(summary(clientId, known, Long.MAX_VALUE));
         if (mayBeKept || (filter != null && (filter.queued() || filter.dropped()))) {
             return false;
         }
@@ -64,24 +64,24 @@ final class SessionSieve {
         return true;
     }
 
-    private boolean isExcluded(SessionStore.Outline outline) {
+    private boolean isExcluded(SessionStore.DormantSummary known) {
         return (selection.offlineMillisMin() != SessionSelection.ALSO_CONNECTED
-                        && nowMillis - outline.disconnectedAtMillis() < selection.offlineMillisMin())
+                        && nowMillis - known.disconnectedAtMillis() < selection.offlineMillisMin())
                 || (filter != null
                         && (filter.presence() == SessionFilter.ConnectionState.CONNECTED
-                                || (filter.queued() && outline.messagesMax() == 0)));
+                                || (filter.queued() && known.messagesMax() == 0)));
     }
 
     /** Returns the summary whose unknown numbers are as near to {@code extreme} as they can be. */
-    private static Result.SessionSummary summary(String clientId, SessionStore.Outline outline, long extreme) {
+    private static Result.SessionSummary summary(String clientId, SessionStore.DormantSummary known, long extreme) {
         return new Result.SessionSummary(
                 clientId,
                 false,
-                outline.disconnectedAtMillis(),
+                known.disconnectedAtMillis(),
                 extreme,
                 (int) Math.min(extreme, Integer.MAX_VALUE),
-                (int) Math.min(extreme, Math.min(outline.messagesMax(), Integer.MAX_VALUE)),
-                Math.min(extreme, outline.bytesMax()),
+                (int) Math.min(extreme, Math.min(known.messagesMax(), Integer.MAX_VALUE)),
+                Math.min(extreme, known.bytesMax()),
                 extreme);
     }
 }

@@ -9,10 +9,10 @@ import java.util.function.Consumer;
 
 /**
  * Keeps the clients of completed REST publishes for a moment, because opening and closing a session costs far more than
- * a publish. A client serves one request at a time, so a blocked request delays no other. Confined to the operator's event
- * loop of one incarnation.
+ * a publish. A client serves one request at a time, so a blocked request delays no other. Confined to the operator's
+ * event loop of one incarnation.
  */
-final class IdlePublishers {
+final class PublisherPool {
     /** Short, because a drain waits for all connections, and groups and sinks assign messages by the publisher. */
     private static final long LIFETIME_MICROS = 200_000;
 
@@ -21,7 +21,7 @@ final class IdlePublishers {
 
     private final ArrayDeque<OperatorPublisher> idle = new ArrayDeque<>();
 
-    IdlePublishers(Node node, EventLoop loop) {
+    PublisherPool(Node node, EventLoop loop) {
         this.node = node;
         this.loop = loop;
     }

@@ -2,8 +2,8 @@ package io.covey.management.admin;
 
 import io.covey.admin.Users;
 
-/** Ends a page of users before it and its JSON take more than a quarter of the heap [bounded resources]. */
-final class PageBudget {
+/** Limits a page of users and its JSON to a quarter of the heap [bounded resources]. */
+final class UserPageLimit {
     /** A character is in an object, in the growing JSON and in the response. */
     private static final int CHAR_BYTES = 4;
 
