@@ -49,6 +49,7 @@ class ConnectionModelTest {
             receiveMaximum = 1 + random.nextInt(8);
             TestSettings limits = new TestSettings();
             limits.receiveMaximumOfV3 = receiveMaximum;
+            limits.growsForV3 = false; // as with a configured mqtt.max-inflight
             limits.receiveMaximum = 20;
             limits.pendingPublishesMax = 1 + random.nextInt(30);
             settings = limits.build();
