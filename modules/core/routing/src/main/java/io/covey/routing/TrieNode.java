@@ -313,7 +313,7 @@ final class TrieNode {
         if (!isLevel(other, from, end, '+')) {
             descend.accept(child(other, from, end, at));
         } else if (children instanceof Children several) {
-            several.each(descend::accept);
+            several.each(child -> descend.accept(child));
         } else {
             descend.accept(children);
         }

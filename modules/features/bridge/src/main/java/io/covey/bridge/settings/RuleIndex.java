@@ -23,16 +23,21 @@ final class RuleIndex {
     }
 
     /** Applies a function to the matching rules in their order, and returns its first result that is not null. */
-    <T> @Nullable T first(String topic, Function<TopicRule, @Nullable T> function) {
+    <T> @Nullable T first(String topic, Mapping<T> function) {
         List<Entry> matching = new ArrayList<>(1);
         entries.match(topic, matching::add);
         matching.sort(BY_POSITION);
         for (Entry entry : matching) {
-            T result = function.apply(entry.rule);
+            T result = function.of(entry.rule);
             if (result != null) {
                 return result;
             }
         }
         return null;
     }
+
+/** Derives a result from a rule, or null to try the next one. */
+interface Mapping<T> {
+@Nullable T of(TopicRule rule);
+}
 }
