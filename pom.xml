@@ -47,58 +47,58 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <vertx.version>5.2.3</vertx.version>
-    <netty.version>4.2.21.Final</netty.version>
-    <jackson.version>2.23.0</jackson.version>
+    <vertx.version>5.2.4</vertx.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <jackson.version>2.23.1</jackson.version>
     <jsonschema.version>4.38.0</jsonschema.version>
     <hazelcast.version>5.7.0</hazelcast.version>
     <micrometer.version>1.18.1</micrometer.version>
     <prometheus-metrics.version>1.10.0</prometheus-metrics.version>
     <slf4j.version>2.0.20</slf4j.version>
     <log4j.version>2.26.1</log4j.version>
-    <logback.version>1.6.8</logback.version>
-    <jspecify.version>1.0.0</jspecify.version>
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.12.10</nullaway.version>
-    <junit.version>5.14.4</junit.version>
+    <logback.version>1.6.10</logback.version>
+    <jspecify.version>1.0.1</jspecify.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.4.1</archunit.version>
-    <asm.version>9.10.1</asm.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
+    <asm.version>9.11.1</asm.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <bcrypt.version>0.10.2</bcrypt.version>
-    <scram.version>3.2</scram.version>
+    <scram.version>3.4</scram.version>
     <jose4j.version>0.9.7</jose4j.version>
-    <oidc-sdk.version>11.39</oidc-sdk.version>
+    <oidc-sdk.version>11.39.1</oidc-sdk.version>
     <commonmark.version>0.33.0</commonmark.version>
     <postgresql.version>42.7.15</postgresql.version>
-    <mariadb.version>3.5.11</mariadb.version>
+    <mariadb.version>4.0.0</mariadb.version>
     <hikaricp.version>7.1.0</hikaricp.version>
     <kafka.version>4.4.0</kafka.version>
-    <h2.version>2.3.232</h2.version>
+    <h2.version>2.6.260</h2.version>
     <antlr.version>4.13.2</antlr.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
-    <re2j.version>1.8</re2j.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <tahu.version>1.0.19</tahu.version>
+    <re2j.version>1.9</re2j.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <tahu.version>1.0.21</tahu.version>
     <picocli.version>4.7.7</picocli.version>
-    <snakeyaml.version>2.10</snakeyaml.version>
+    <snakeyaml.version>3.2</snakeyaml.version>
     <commons-text.version>1.15.0</commons-text.version>
     <preact.version>10.28.0</preact.version>
     <uplot.version>1.6.30</uplot.version>
-    <selenium.version>4.53.0</selenium.version>
-    <axe-core.version>4.10.1</axe-core.version>
+    <selenium.version>4.55.0</selenium.version>
+    <axe-core.version>4.14.1</axe-core.version>
     <paho.version>1.2.5</paho.version>
-    <hivemq-client.version>1.3.7</hivemq-client.version>
+    <hivemq-client.version>1.4.2</hivemq-client.version>
     <helm-java.version>0.0.21</helm-java.version>
     <kubernetes-client.version>27.0.1</kubernetes-client.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <jmh.version>1.37</jmh.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <palantir.version>2.74.0</palantir.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <palantir.version>2.103.0</palantir.version>
     <!-- A module's tests run for seconds: the optimising compiler would take more time than its code saves,
          and G1's write barriers and concurrent threads cost CPU time too. -->
     <test.jvm.args>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.args>
@@ -587,33 +587,33 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
-          <version>3.1.0</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.cyclonedx</groupId>
           <artifactId>cyclonedx-maven-plugin</artifactId>
-          <version>2.9.1</version>
+          <version>2.9.3</version>
         </plugin>
         <plugin>
           <!-- Checks a module's api.package against the last release. See docs/internals/releasing.md. -->
           <groupId>com.github.siom79.japicmp</groupId>
           <artifactId>japicmp-maven-plugin</artifactId>
-          <version>0.27.0</version>
+          <version>1.1.0</version>
           <configuration>
             <oldVersion>
               <file>
@@ -649,8 +649,32 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <executions>
+          <execution>
+            <id>require-tools</id>
+            <inherited>false</inherited>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireJavaVersion>
+                  <version>[${maven.compiler.release},)</version>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.0</version>
+        <version>3.16.0</version>
         <configuration>
           <showWarnings>true</showWarnings>
           <parameters>true</parameters>
@@ -663,7 +687,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.7.0</version>
         <configuration>
           <argLine>-ea -Djava.util.concurrent.ForkJoinPool.common.parallelism=4 ${test.jvm.args}</argLine>
           <trimStackTrace>false</trimStackTrace>
@@ -677,7 +701,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>2.46.1</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <includes>
@@ -721,7 +745,6 @@
             <!-- A misspelt name would select no test, and pass. -->
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-enforcer-plugin</artifactId>
-            <version>3.5.0</version>
             <executions>
               <execution>
                 <goals>
@@ -803,7 +826,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>properties-maven-plugin</artifactId>
-            <version>1.2.1</version>
+            <version>1.5.0</version>
             <executions>
               <execution>
                 <id>lint-exempt</id>

@@ -11,20 +11,19 @@ permissions:
 
 jobs:
   verify:
-    name: Java ${{ matrix.java }}
+    name: Build and lint
     runs-on: ubuntu-24.04
     timeout-minutes: 30
-    strategy:
-      fail-fast: false
-      matrix:
-        java: [17, 25]
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: 25
           cache: maven
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: mvn -B -ntp verify
       - run: mvn -B -ntp -Plint test-compile
 
@@ -37,8 +36,11 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: brew install mosquitto
       # /bin/bash is version 3.2, which users have unless they install another.
       - run: |

@@ -20,8 +20,11 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - name: Run 5,000 random seeds
         run: |
           first=$(shuf -i 1000000-2000000000 -n 1)
@@ -38,8 +41,11 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: scripts/upgrade-test previous --at-once
       - if: failure()
         uses: actions/upload-artifact@v4
@@ -55,8 +61,11 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends postgresql pgbouncer
       - name: Soak for an hour with a random seed
         run: |

@@ -28,7 +28,10 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - name: Check the tag and the settings
         run: |
           : "${NAMESPACE:?set the repository variable REGISTRY_NAMESPACE to HOST/PATH}"

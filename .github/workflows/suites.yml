@@ -32,10 +32,13 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - uses: actions/setup-node@v5
         with:
-          node-version: 22
+          node-version: 26
       # .ci/run installs servers and creates network namespaces, which needs root.
       - run: |
           sudo git config --system --add safe.directory "$PWD"

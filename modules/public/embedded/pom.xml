@@ -95,7 +95,7 @@
           <!-- Builds the examples outside the reactor, against the packaged jars in a repository under target. -->
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-invoker-plugin</artifactId>
-          <version>3.9.1</version>
+          <version>3.11.0</version>
           <configuration>
             <projectsDirectory>${maven.multiModuleProjectDirectory}/docs</projectsDirectory>
             <pomIncludes>

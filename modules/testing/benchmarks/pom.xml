@@ -84,7 +84,7 @@
     <dependency>
       <groupId>org.checkerframework</groupId>
       <artifactId>checker-qual</artifactId>
-      <version>3.49.5</version>
+      <version>4.5.0</version>
       <scope>provided</scope>
     </dependency>
     <dependency>

@@ -21,8 +21,8 @@ import picocli.CommandLine.Option;
  * the loaded classes to a class data sharing (CDS) archive, which halves later startup times. The node runs in cluster
  * mode, so that the cluster classes are loaded too.
  *
- * <p>From Java 25 on, the archive also holds method profiles, which let the JIT compiler start earlier. The training
- * run then uses several nodes and kills some of them, because failover code would otherwise run cold during a real
+ * <p>The archive also holds method profiles, which let the JIT compiler start earlier. The training
+ * run uses several nodes and kills some of them, because failover code would otherwise run cold during a real
  * failure.
  */
 @Command(
@@ -43,7 +43,7 @@ final class ClassArchiveCommand implements Runnable {
     private static final List<String> COMMANDS =
             List.of("health", "status", "clients", "explain a", "publish a b", "retained", "configuration", "groups");
 
-    private static final int FIRST_WITH_PROFILES = 25;
+    
 
     /** The minimum memory for a three-node training run. With less, the nodes would starve other processes. */
     private static final int MEBIBYTES_FOR_THREE = 2_048;
@@ -51,10 +51,8 @@ final class ClassArchiveCommand implements Runnable {
     @Option(
             names = "--nodes",
             paramLabel = "N",
-            description = "number of nodes in the training run, 1 or 3; 3 also trains failover (default: 3 on Java"
-                    + " 25 or later with at least 2 GiB of memory, otherwise 1)")
-    int nodes = Runtime.version().feature() >= FIRST_WITH_PROFILES
-                    && Integer.getInteger("covey.memory", 0) >= MEBIBYTES_FOR_THREE
+            description = "number of nodes in the training run, 1 or 3; 3 also trains failover (default: 3 with at least 2 GiB of memory, otherwise 1)")
+    int nodes =  Integer.getInteger("covey.memory", 0) >= MEBIBYTES_FOR_THREE
             ? 3
             : 1;
 

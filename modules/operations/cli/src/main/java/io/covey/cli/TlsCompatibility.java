@@ -15,7 +15,7 @@ final class TlsCompatibility {
     static void apply() {
         // Java rejects server names such as mqtt_broker. The listeners read the name themselves.
         System.setProperty(DISABLED_EXTENSIONS, System.getProperty(DISABLED_EXTENSIONS, "server_name"));
-        // Java 24 and later disable the RSA key exchange, which is all that some devices have.
+        // Java disables the RSA key exchange, which is all that some devices have.
         String disabled = Security.getProperty(DISABLED_ALGORITHMS);
         if (disabled != null && System.getProperty("java.security.properties") == null) {
             Security.setProperty(

@@ -25,7 +25,7 @@ class PortableScriptsTest {
     @BeforeEach
     void installJava() throws IOException {
         program("java", "printf '%s\\n' \"$@\" \"locale=$LC_ALL\"");
-        Files.writeString(directory.resolve("release"), "JAVA_VERSION=\"17.0.2\"\n");
+        Files.writeString(directory.resolve("release"), "JAVA_VERSION=\"25.0.2\"\n");
     }
 
     @Test

@@ -181,16 +181,16 @@ class ScriptsTest {
     @Test
     void aJavaThatCannotBuildIsToldInOneLine() throws Exception {
         Path runtime = directory.resolve("a runtime");
-        Files.writeString(directory.resolve("java"), "Java version: 17.0.1, vendor: Any, runtime: " + runtime + "\n");
+        Files.writeString(directory.resolve("java"), "Java version: 25.0.1, vendor: Any, runtime: " + runtime + "\n");
         assertThat(run(checkout.resolve("scripts/covey"), "check"))
                 .isEqualTo(
                         new Ended(
                                 MISTAKE,
                                 "covey: the Java at '" + runtime
                                         + "' has no compiler; install a JDK, such as Debian's openjdk-17-jdk-headless, or set JAVA_HOME\n"));
-        Files.writeString(directory.resolve("java"), "Java version: 11.0.1, vendor: Any, runtime: " + runtime + "\n");
+        Files.writeString(directory.resolve("java"), "Java version: 21.0.1, vendor: Any, runtime: " + runtime + "\n");
         assertThat(run(checkout.resolve("scripts/covey"), "build").told())
-                .startsWith("covey: Maven runs on Java 11 at")
+                .startsWith("covey: Maven runs on Java 21 at")
                 .hasLineCount(1);
         script(directory.resolve("bin/mvn"), "echo 'JAVA_HOME is wrong'; exit 1");
         assertThat(run(checkout.resolve("scripts/covey"), "build").told())
@@ -256,12 +256,12 @@ class ScriptsTest {
         script(java.resolve("bin/java"), "for argument; do echo \"$argument\"; done");
         environment.put("JAVA_HOME", java.toString());
 
-        Files.writeString(java.resolve("release"), "JAVA_VERSION=\"11.0.2\"\n");
+        Files.writeString(java.resolve("release"), "JAVA_VERSION=\"21.0.2\"\n");
         assertThat(run(link, "check"))
                 .isEqualTo(new Ended(
                         MISTAKE,
-                        "covey: '" + java + "/bin/java' is Java 11; Covey requires 17 or newer; set JAVA_HOME\n"));
-        Files.writeString(java.resolve("release"), "JAVA_VERSION=\"17.0.2\"\n");
+                        "covey: '" + java + "/bin/java' is Java 21; Covey requires 25 or newer; set JAVA_HOME\n"));
+        Files.writeString(java.resolve("release"), "JAVA_VERSION=\"25.0.2\"\n");
         environment.put("COVEY_JAVA_OPTS", "-Xmx1g -Dany=*");
 
         assertThat(run(link, "check").told().lines())
@@ -275,7 +275,7 @@ class ScriptsTest {
         copy("modules/operations/cli/src/main/dist/bin/covey", "dist/bin/covey");
         Path java = directory.resolve("java");
         script(java.resolve("bin/java"), "for argument; do echo \"$argument\"; done");
-        Files.writeString(java.resolve("release"), "JAVA_VERSION=\"17.0.2\"\n");
+        Files.writeString(java.resolve("release"), "JAVA_VERSION=\"25.0.2\"\n");
         environment.put("JAVA_HOME", java.toString());
         Path launcher = checkout.resolve("dist/bin/covey");
 
@@ -297,7 +297,7 @@ class ScriptsTest {
         copy("modules/operations/cli/src/main/dist/bin/covey", "dist/bin/covey");
         Path old = directory.resolve("old java");
         script(old.resolve("bin/java"), "echo old");
-        Files.writeString(old.resolve("release"), "JAVA_VERSION=\"11.0.2\"\n");
+        Files.writeString(old.resolve("release"), "JAVA_VERSION=\"21.0.2\"\n");
         environment.put("PATH", old.resolve("bin") + ":" + System.getenv("PATH"));
 
         assertThat(run(checkout.resolve("dist/bin/covey"), "check").told())

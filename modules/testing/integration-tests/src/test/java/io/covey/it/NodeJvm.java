@@ -10,8 +10,7 @@ import java.util.Properties;
 
 /** The JVM of a {@link NodeProcess}: the one in {@code TEST_NODE_JAVA_HOME}, or else that of the tests. */
 public record NodeJvm(Path home, int version) {
-    private static final int FIRST_WITH_NATIVE_ACCESS_WARNINGS = 24;
-    private static final int FIRST_WITH_AOT_CACHE = 25;
+    
 
     /** Returns the JVM that runs the tests. */
     public static NodeJvm ofTests() {
@@ -32,21 +31,8 @@ public record NodeJvm(Path home, int version) {
         return new NodeJvm(Path.of(home), Runtime.Version.parse(version).feature());
     }
 
-    /** Returns the executable, with the options that bin/covey also adds for this version. */
-    List<String> command() {
-        List<String> command = new ArrayList<>();
-        command.add(home.resolve("bin/java").toString());
-        if (version >= FIRST_WITH_NATIVE_ACCESS_WARNINGS) {
-            command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
-        }
-        return command;
-    }
-
-    String optionToCreate(Path archive) {
-        return (version >= FIRST_WITH_AOT_CACHE ? "-XX:AOTCacheOutput=" : "-XX:ArchiveClassesAtExit=") + archive;
-    }
-
-    String optionToUse(Path archive) {
-        return (version >= FIRST_WITH_AOT_CACHE ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=") + archive;
-    }
+/** Returns the executable, with the options that bin/covey also adds. */
+List<String> command() {
+return List.of(home.resolve("bin/java").toString(), "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
+}
 }

@@ -32,10 +32,10 @@ final class SharedClasses {
         if (isSupported && !isNewest(archive)) {
             try (FileChannel lock = FileChannel.open(work.resolve("classes.lock"), CREATE, WRITE)) {
                 lock.lock(); // another test JVM may be creating the same archive
-                isSupported = isNewest(archive) || make(jvm, work, archive);
+                isSupported = isNewest(archive) || make(work, archive);
             }
         }
-        return isSupported ? List.of(jvm.optionToUse(archive)) : List.of();
+        return isSupported ? List.of("-XX:AOTCache=" + archive) : List.of();
     }
 
     /** The JVM does not use an archive of other jars. */
@@ -54,7 +54,7 @@ final class SharedClasses {
         return true;
     }
 
-    private static boolean make(NodeJvm jvm, Path work, Path archive) throws IOException {
+    private static boolean make(Path work, Path archive) throws IOException {
         Path made = Files.createTempDirectory(work, "classes-").resolve("made.jsa");
         int[] ports = LoopbackPorts.free(4);
         // A member of a cluster, alone and without backups: it loads everything and waits for nobody.
@@ -72,7 +72,7 @@ final class SharedClasses {
                 ports[1],
                 NodeProcess.newData("classes"),
                 assignments,
-                List.of(jvm.optionToCreate(made)));
+                List.of("-XX:AOTCacheOutput=" + made));
         try {
             node.awaitReady();
             node.signalTerminate();

@@ -9,9 +9,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * One constant per {@link Command} record, with the tag that identifies it on disk and on the wire. A tag must never
  * change or be reused.
- *
- * <p>Java 17 has no pattern switch over sealed types. Code that must handle every command uses a switch expression
- * over this enum without a default branch, so a missing case is a compile error.
  */
 public enum CommandType {
     APPEND(1),

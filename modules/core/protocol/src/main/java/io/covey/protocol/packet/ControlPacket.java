@@ -21,6 +21,6 @@ public sealed interface ControlPacket
                 PingResp,
                 Disconnect,
                 Auth {
-    /** Returns the packet's type, for switches (Java 17 has no pattern switch). */
+    /** Returns the packet's type. */
     PacketType type();
 }

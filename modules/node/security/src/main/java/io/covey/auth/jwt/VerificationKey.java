@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One key that verifies token signatures. Its type must fit a token's algorithm, so a public key is never an HMAC
- * secret. Elliptic curves use Bouncy Castle, which is about ten times as fast as Java 17. Thread-safe.
+ * secret. Elliptic curves use Bouncy Castle, which is faster than the JDK's verifier. Thread-safe.
  */
 final class VerificationKey {
     private static final DefaultJWSVerifierFactory VERIFIERS = new DefaultJWSVerifierFactory();

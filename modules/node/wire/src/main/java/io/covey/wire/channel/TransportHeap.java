@@ -12,10 +12,10 @@ final class TransportHeap {
     /** BoringSSL keeps about 6 KB more outside the heap. */
     private static final int NATIVE_TLS_BYTES = 1_536;
 
-    /** Java 17 takes from 6 KB with an OpenSSL client to 10 KB with a Java client. Java 25 takes 6 KB with the latter. */
-    private static final int JAVA_TLS_BYTES = (Runtime.version().feature() >= 25 ? 6 : 9) << 10;
+    /** Measured with a Java client. An OpenSSL client takes less. */
+private static final int JAVA_TLS_BYTES = 6 << 10;
 
-    /** A parsed client certificate, and the attributes from it. */
+/** A parsed client certificate, and the attributes from it. */
     private static final int CERTIFICATE_BYTES = 3 << 10;
 
     private TransportHeap() {}

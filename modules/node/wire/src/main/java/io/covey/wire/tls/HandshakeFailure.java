@@ -53,7 +53,7 @@ record HandshakeFailure(String why, String remedy) {
         }
         // Java 25 starts a message with the alert that this side sends, which must not be taken for the client's.
         String messageText = messages(cause).toLowerCase(Locale.ROOT).replaceAll("(?m)^\\(\\w+\\) ", "");
-        // A TLS 1.3 client may send its alert unencrypted. Java 17 and BoringSSL then report the two bytes as an
+        // A TLS 1.3 client may send its alert unencrypted. Some TLS libraries then report the two bytes as an
         // encrypted record that is too short.
         boolean isPlainAlert = messageText.contains("unexpected plaintext alert")
                 || messageText.contains("aead cipher fragment (2)")

@@ -1,5 +1,8 @@
 package io.covey.cli.rest;
 
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Queue;
+
 import io.covey.api.TokensApi;
 import io.covey.api.binding.ApiJson;
 import io.covey.api.binding.Endpoint;
@@ -43,7 +46,9 @@ public final class ManagementClient {
     private static final int UNAVAILABLE = 503;
     private static final int RETRIES_MAX = 20;
 
-    private final String address;
+    private static final Queue<HttpClient> OPEN = new ConcurrentLinkedQueue<>();
+
+private final String address;
     private final RequestCredentials credentials;
     private final HttpClient client;
     private final RequestErrors errors;
@@ -71,6 +76,7 @@ public final class ManagementClient {
             builder.sslContext(trust);
         }
         this.client = builder.build();
+OPEN.add(client);
     }
 
     /** Returns a context that is not initialized. The default one takes a tenth of a second to load ciphers and CAs. */
@@ -82,16 +88,12 @@ public final class ManagementClient {
         }
     }
 
-    /**
-     * Stops all clients. The JVM would wait 300 ms for their selector threads when it exits, and Java 17 has no close.
-     */
-    public static void stopAll() {
-        Thread.getAllStackTraces().keySet().stream()
-                .filter(thread -> thread.getName().endsWith("-SelectorManager"))
-                .forEach(Thread::interrupt);
-    }
+    /** Stops all clients. The JVM would wait 300 ms for their selector threads when it exits. */
+public static void stopAll() {
+for (HttpClient open = OPEN.poll(); open != null; open = OPEN.poll()) { open.shutdownNow(); }
+}
 
-    private ManagementClient(ManagementClient other, Duration timeout) {
+private ManagementClient(ManagementClient other, Duration timeout) {
         this.address = other.address;
         this.credentials = other.credentials;
         this.client = other.client;

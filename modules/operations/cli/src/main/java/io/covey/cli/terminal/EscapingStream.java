@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * the log, which escapes its own lines, and the colours of the help.
  */
 final class EscapingStream extends PrintStream {
-    /** Encodes the text, because Java 17 does not report the charset of a standard stream. */
+    
     private final PrintStream target;
 
     EscapingStream(PrintStream target) {

@@ -15,11 +15,8 @@ final class LeaveDeadline {
 
     private static final long GRACE_MILLIS_MIN = 30_000;
 
-    /**
-     * A tenth of any further grace period is left for the exit. Java 17 first completes a concurrent marking cycle
-     * (JDK-8274007), which is slow with a large heap.
-     */
-    private static final int EXIT_SHARE = 10;
+    /** A tenth of any further grace period is left for the exit, which is slow with a large heap. */
+private static final int EXIT_SHARE = 10;
 
     private final LongSupplier clockMillis;
     private long deadline;
