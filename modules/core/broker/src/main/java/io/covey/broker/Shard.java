@@ -239,9 +239,13 @@ final class Shard implements ShardLifecycle {
         RouteCache routes = new RouteCache(self, state, lanes, spread);
         this.consumers = new GroupConsumers(self, loop, clock, status, state, link, lanes, hints, settings.shared());
         this.shared = new SharedFanOut(
-                self, loop, drops, channels, subscriptions, settings.shared(), topic -> routes.destinations(
-                                topic, false)
-                        .shared());
+                self,
+                loop,
+                drops,
+                channels,
+                subscriptions,
+                settings.shared(),
+                topic -> routes.destinations(topic, false).shared());
         this.tracked = new TrackedPublishes(loop, status, lanes, routes, channels::whenReceived, this::fullSink);
         this.sinkAppends = new SinkAppends(state, tracing, lanes, hints, tracked::rejects);
         DispatchedWills dispatchedWills = new DispatchedWills(loop, channels, recent);

@@ -48,8 +48,10 @@ class GroupUpgradeTest {
     private long sequence;
 
     static Stream<Arguments> groups() {
-        return Stream.of(SharedStrategy.values()).flatMap(strategy -> Stream.of(QoS.AT_LEAST_ONCE, QoS.EXACTLY_ONCE)
-                .flatMap(qos -> Stream.of(0, 2, 4).map(transferred -> Arguments.of(strategy, qos, transferred))));
+        return Stream.of(SharedStrategy.values())
+                .flatMap(strategy -> Stream.of(QoS.AT_LEAST_ONCE, QoS.EXACTLY_ONCE)
+                        .flatMap(qos ->
+                                Stream.of(0, 2, 4).map(transferred -> Arguments.of(strategy, qos, transferred))));
     }
 
     private Result run(Command command) {

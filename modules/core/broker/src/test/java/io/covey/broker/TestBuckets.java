@@ -237,9 +237,10 @@ public final class TestBuckets {
         List<List<ByteReader>> fragments =
                 Stream.<List<ByteReader>>generate(ArrayList::new).limit(count()).toList();
         for (int partition = 0; partition < source.count() && !sameCount; partition++) {
-            change.split(partition, source.copy(partition), (target, bytes) -> fragments
-                    .get(target)
-                    .add(new ByteReader(bytes.toByteArray())));
+            change.split(
+                    partition,
+                    source.copy(partition),
+                    (target, bytes) -> fragments.get(target).add(new ByteReader(bytes.toByteArray())));
         }
         for (int partition = 0; partition < count(); partition++) {
             Bucket bucket = sameCount ? source.copy(partition) : change.merge(partition, fragments.get(partition));

@@ -489,9 +489,13 @@ public final class TestCluster {
         time.turn(() -> {
             for (int partition = 0; partition < buckets.count(); partition++) {
                 int of = partition;
-                any.commands.submit(of, new Command.Tick(), true, result -> ((Result.TickResult) result)
-                        .outbox()
-                        .forEach(entry -> any.commands.publish(of, entry, () -> {})));
+                any.commands.submit(
+                        of,
+                        new Command.Tick(),
+                        true,
+                        result -> ((Result.TickResult) result)
+                                .outbox()
+                                .forEach(entry -> any.commands.publish(of, entry, () -> {})));
             }
         });
         time.pass(100);

@@ -95,9 +95,10 @@ public final class PartitionedBuckets {
                 .<List<ByteReader>>mapToObj(target -> new ArrayList<>())
                 .toList();
         for (int partition = 0; partition < count(); partition++) {
-            redistribution.split(partition, copy(partition), (target, fragment) -> fragments
-                    .get(target)
-                    .add(new ByteReader(fragment.toByteArray())));
+            redistribution.split(
+                    partition,
+                    copy(partition),
+                    (target, fragment) -> fragments.get(target).add(new ByteReader(fragment.toByteArray())));
         }
         return IntStream.range(0, count)
                 .mapToObj(target -> redistribution.merge(target, fragments.get(target)))

@@ -191,9 +191,10 @@ class RedistributionModelTest {
             page.messages().forEach(message -> stored.put(topic, TestBucket.text(message)));
         }
         assertThat(stored).isEqualTo(retained);
-        assertThat(cluster.buckets).allSatisfy(bucket -> assertThat(
-                        bucket.owner.statistics().queues().messages())
-                .isZero());
+        assertThat(cluster.buckets)
+                .allSatisfy(
+                        bucket -> assertThat(bucket.owner.statistics().queues().messages())
+                                .isZero());
     }
 
     private Message message(String text) {

@@ -287,8 +287,9 @@ public final class TestClient {
                 .isInstanceOfSatisfying(
                         Disconnect.class, packet -> assertThat(packet.reason()).isEqualTo(reason));
         assertThat(effects.closed).isTrue();
-        assertThat(effects.ends).singleElement().satisfies(end -> assertThat(end.publishWill())
-                .isTrue());
+        assertThat(effects.ends)
+                .singleElement()
+                .satisfies(end -> assertThat(end.publishWill()).isTrue());
     }
 
     public List<ConnectionEvent> events() {

@@ -53,8 +53,11 @@ public sealed interface ControlMessage extends NodeMessage {
      * @param listVersion grows with each change of the sender's list, from 1
      */
     record RouteConfirm(
-            long from, long number, boolean witness, @Nullable List<LeaseHolder> leaseHolders, long listVersion)
-            implements ControlMessage {
+            long from,
+            long number,
+            boolean witness,
+            @Nullable List<LeaseHolder> leaseHolders,
+            long listVersion) implements ControlMessage {
         /** Creates a confirmation with a list to which no later one refers. */
         public RouteConfirm(long from, long number, boolean witness, List<LeaseHolder> leaseHolders) {
             this(from, number, witness, leaseHolders, 0);

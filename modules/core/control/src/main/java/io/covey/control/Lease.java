@@ -338,8 +338,8 @@ final class Lease {
         }
         grantedUntilMillis.values().removeIf(until -> until + HOLDER_LINGER_MILLIS <= nowMillis);
         List<LeaseHolder> leaseHolders = new ArrayList<>();
-        grantedUntilMillis.forEach(
-                (node, until) -> leaseHolders.add(new LeaseHolder(node, (int) Math.max(0, nowMillis - until))));
+        grantedUntilMillis.forEach((node, until) ->
+                leaseHolders.add(new LeaseHolder(node, (int) Math.max(0, nowMillis - until))));
         holders = List.copyOf(leaseHolders);
         holdersValidUntilMillis = grantedUntilMillis.values().stream().reduce(Long.MAX_VALUE, Math::min);
         return holders;

@@ -214,11 +214,14 @@ public final class ExclusionProtocol {
     /** Returns the exclusions of other nodes that any member upholds, by node. */
     private Map<UUID, Exclusion> upheld(long nowMillis) {
         Map<UUID, Exclusion> upheld = new LinkedHashMap<>();
-        reports(nowMillis).values().forEach(report -> report.exclusions()
-                .forEach(each -> upheld.putIfAbsent(each.node().id(), each)));
+        reports(nowMillis)
+                .values()
+                .forEach(report -> report.exclusions()
+                        .forEach(each -> upheld.putIfAbsent(each.node().id(), each)));
         // A restarted node may hear of the exclusion of its previous process.
-        upheld.values().removeIf(each -> view.namesOf(Set.of(view.self()))
-                .contains(each.node().name()));
+        upheld.values()
+                .removeIf(each ->
+                        view.namesOf(Set.of(view.self())).contains(each.node().name()));
         return upheld;
     }
 

@@ -12,7 +12,12 @@ import org.jspecify.annotations.Nullable;
  * @param report set in a response, and null in a request
  */
 public record HealthProbe(
-        UUID from, UUID to, int routeCode, long sentMillis, @Nullable Exclusion notice, @Nullable HealthReport report) {
+        UUID from,
+        UUID to,
+        int routeCode,
+        long sentMillis,
+        @Nullable Exclusion notice,
+        @Nullable HealthReport report) {
     /** A connection that work between nodes depends on. The ordinal is the wire value. */
     public enum Route {
         CLUSTER_PORT,

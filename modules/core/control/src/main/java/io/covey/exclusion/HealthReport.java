@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param vote the node that it wants to exclude, or null
  * @param exclusions those that it does not agree to end yet
  */
-public record HealthReport(Vitals vitals, List<Complaint> complaints, @Nullable UUID vote, List<Exclusion> exclusions) {
+public record HealthReport(
+        Vitals vitals, List<Complaint> complaints, @Nullable UUID vote, List<Exclusion> exclusions) {
     boolean upholds(UUID excluded) {
         return exclusions.stream().anyMatch(each -> each.node().id().equals(excluded));
     }

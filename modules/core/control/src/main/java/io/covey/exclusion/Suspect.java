@@ -9,7 +9,11 @@ import org.jspecify.annotations.Nullable;
  * @param ambiguous whether they all concern one link, whose other end may be at fault instead
  * @param obstacle why an exclusion would be unsafe or useless, or null
  */
-public record Suspect(DegradedNode node, boolean persistent, boolean ambiguous, @Nullable Obstacle obstacle) {
+public record Suspect(
+        DegradedNode node,
+        boolean persistent,
+        boolean ambiguous,
+        @Nullable Obstacle obstacle) {
     /** A reason against an exclusion. */
     public enum Obstacle {
         STANDALONE("it is a standalone node"),

@@ -107,8 +107,9 @@ class ZonePlacementTest {
 
         List<List<Integer>> table = grow(nodes, 31, 2);
 
-        assertThat(nodes).allSatisfy(node -> assertThat(heldBy(node.id(), table).cardinality())
-                .isBetween(least, most));
+        assertThat(nodes)
+                .allSatisfy(node ->
+                        assertThat(heldBy(node.id(), table).cardinality()).isBetween(least, most));
         assertThat(range(nodes, node -> ownedBy(node, table))).isLessThanOrEqualTo(1);
     }
 

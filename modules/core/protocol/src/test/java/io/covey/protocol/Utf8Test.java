@@ -115,8 +115,9 @@ class Utf8Test {
     void nullIsRefusedWhereverItStands() {
         for (byte[] bytes : new byte[][] {{0}, {'a', 0}, {0, 'a'}, {(byte) 0xC3, (byte) 0xBC, 0, 'a'}}) {
             assertThatThrownBy(() -> Utf8.decode(bytes))
-                    .isInstanceOfSatisfying(ProtocolViolation.class, violation -> assertThat(violation.clause())
-                            .isEqualTo("MQTT-1.5.4-2"));
+                    .isInstanceOfSatisfying(
+                            ProtocolViolation.class,
+                            violation -> assertThat(violation.clause()).isEqualTo("MQTT-1.5.4-2"));
         }
     }
 

@@ -96,12 +96,13 @@ public final class ClientDeadLetters implements DeadLetterBudget {
         stored = false;
         SinkPort port = current.sinkPorts().get(current.operatorShard());
         Set<Integer> pending = polling;
-        port.loop().submit(() -> IntStream.range(0, port.partitions())
-                .filter(pending::add)
-                .forEach(partition -> port.listQueues(partition, queues -> {
-                    listings.put(partition, queues);
-                    pending.remove(partition);
-                })));
+        port.loop()
+                .submit(() -> IntStream.range(0, port.partitions())
+                        .filter(pending::add)
+                        .forEach(partition -> port.listQueues(partition, queues -> {
+                            listings.put(partition, queues);
+                            pending.remove(partition);
+                        })));
     }
 
     private long bytesOf(Owner owner) {

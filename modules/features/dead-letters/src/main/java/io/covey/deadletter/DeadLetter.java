@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param content null if this release cannot read it
  * @param receivers where a replay sends it; a decoder leaves it empty if that follows from the queue
  */
-public record DeadLetter(long failedAtMillis, String reason, @Nullable Content content, String receivers) {
+public record DeadLetter(
+        long failedAtMillis, String reason, @Nullable Content content, String receivers) {
     /** The time of a letter that a bridge has stored at format version 14 or earlier. */
     public static final long UNKNOWN_TIME = -1;
 

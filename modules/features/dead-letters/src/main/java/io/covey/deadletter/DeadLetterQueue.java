@@ -115,17 +115,18 @@ public final class DeadLetterQueue {
      * more arrive. Times cannot show that, because the dead letters of a bridge keep their publish times.
      */
     public CompletableFuture<String> position() {
-        return describe().thenCompose(session -> command(new MaintenanceCommand.ReadQueue(id, false, 1))
-                .thenApply(Result.QueueContents.class::cast)
-                .thenApply(queue -> {
-                    if (session == null || queue.first().isEmpty()) {
-                        return "";
-                    }
-                    QueueEntry first = queue.first().get(0);
-                    return first.sequence() + "/" + session.queue().droppedByExpiry() + "/"
-                            + first.message().publishedAtMillis() + "/"
-                            + MaintenanceCommand.PurgeQueue.fingerprint(first.message());
-                }));
+        return describe()
+                .thenCompose(session -> command(new MaintenanceCommand.ReadQueue(id, false, 1))
+                        .thenApply(Result.QueueContents.class::cast)
+                        .thenApply(queue -> {
+                            if (session == null || queue.first().isEmpty()) {
+                                return "";
+                            }
+                            QueueEntry first = queue.first().get(0);
+                            return first.sequence() + "/" + session.queue().droppedByExpiry() + "/"
+                                    + first.message().publishedAtMillis() + "/"
+                                    + MaintenanceCommand.PurgeQueue.fingerprint(first.message());
+                        }));
     }
 
     /** Returns the number of dead letters on a tenant's topics. */

@@ -13,7 +13,12 @@ import org.jspecify.annotations.Nullable;
  * @param error why the replay has failed, or null
  */
 public record ReplayResult(
-        long replayed, long failed, long filtered, long expired, long remaining, @Nullable String error) {
+        long replayed,
+        long failed,
+        long filtered,
+        long expired,
+        long remaining,
+        @Nullable String error) {
     public ReplayResult(long replayed, long remaining, @Nullable String error) {
         this(replayed, 0, 0, 0, remaining, error);
     }

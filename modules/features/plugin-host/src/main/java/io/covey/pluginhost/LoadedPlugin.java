@@ -83,8 +83,9 @@ final class LoadedPlugin {
         runtime.meters.counter(Metric.PLUGIN_INFO, runtime.name, version).increment();
         if (!context.functions.isEmpty()) {
             var unused = runtime.timer.scheduleWithFixedDelay(
-                    () -> context.functions.values().forEach(function -> function.body()
-                            .tick()),
+                    () -> context.functions
+                            .values()
+                            .forEach(function -> function.body().tick()),
                     GuardedFunction.TICK_MILLIS,
                     GuardedFunction.TICK_MILLIS,
                     TimeUnit.MILLISECONDS);

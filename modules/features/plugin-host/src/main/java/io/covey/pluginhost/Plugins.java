@@ -90,9 +90,10 @@ public final class Plugins implements AutoCloseable {
         if (authenticator != null) {
             authenticators.put(name, authenticator);
             if (!configuration.get(AuthKeys.PLUGINS).contains(name)
-                    && configuration.listeners().stream().noneMatch(listener -> configuration
-                            .get(ListenerKeys.AUTH_PLUGINS.named(listener.name()))
-                            .contains(name))) {
+                    && configuration.listeners().stream()
+                            .noneMatch(listener -> configuration
+                                    .get(ListenerKeys.AUTH_PLUGINS.named(listener.name()))
+                                    .contains(name))) {
                 warnings.add("plugins." + name + ": its authenticator is not used; to use it, add " + name
                         + " to auth.plugins");
             }

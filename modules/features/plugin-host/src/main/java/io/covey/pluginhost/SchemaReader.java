@@ -61,18 +61,16 @@ final class SchemaReader {
         allowOnlyFor("text", ValidationKeys.CHARSET);
         allowOnlyFor("protobuf", ValidationKeys.DESCRIPTOR_FILE);
         allowOnlyFor("protobuf", ValidationKeys.MESSAGE_TYPE);
-        PayloadFormat format =
-                switch (get(ValidationKeys.SCHEMA_TYPE)) {
-                    case "cbor" -> new CborFormat();
-                    case "text" -> parse(ValidationKeys.CHARSET, TextFormat::named);
-                    default -> {
-                        PayloadFormat types = parse(ValidationKeys.DESCRIPTOR_FILE, SchemaReader::readDescriptors);
-                        yield filters.isEmpty()
-                                        && get(ValidationKeys.MESSAGE_TYPE).isEmpty()
-                                ? types
-                                : parse(ValidationKeys.MESSAGE_TYPE, types::ofType);
-                    }
-                };
+        PayloadFormat format = switch (get(ValidationKeys.SCHEMA_TYPE)) {
+            case "cbor" -> new CborFormat();
+            case "text" -> parse(ValidationKeys.CHARSET, TextFormat::named);
+            default -> {
+                PayloadFormat types = parse(ValidationKeys.DESCRIPTOR_FILE, SchemaReader::readDescriptors);
+                yield filters.isEmpty() && get(ValidationKeys.MESSAGE_TYPE).isEmpty()
+                        ? types
+                        : parse(ValidationKeys.MESSAGE_TYPE, types::ofType);
+            }
+        };
         return new NamedSchema(name, format, filters);
     }
 

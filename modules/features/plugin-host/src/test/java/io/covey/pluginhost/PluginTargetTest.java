@@ -55,8 +55,9 @@ class PluginTargetTest extends PluginFixture {
             return calls.size() == 2 ? fault.insteadOf(SinkResult.class) : SinkResult.delivered();
         });
         assertThat(write(target, 0, 1))
-                .isInstanceOfSatisfying(WriteResult.Retry.class, retry -> assertThat(retry.delivered())
-                        .isZero());
+                .isInstanceOfSatisfying(
+                        WriteResult.Retry.class,
+                        retry -> assertThat(retry.delivered()).isZero());
         assertThat(write(target, 0, 2)).isEqualTo(WriteResult.DELIVERED);
         assertThat(calls.subList(0, 2)).doesNotHaveDuplicates().isEqualTo(calls.subList(2, 4));
         assertThat(metric(Metric.PLUGIN_FAILURES, "sink")).isOne();

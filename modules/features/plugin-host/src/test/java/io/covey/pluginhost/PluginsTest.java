@@ -29,8 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class PluginsTest extends PluginFixture {
     private static final String SERVICES = "META-INF/services/io.covey.plugin.Plugin";
-    private static final String ISOLATED =
-            """
+    private static final String ISOLATED = """
     public class Isolated implements io.covey.plugin.Plugin {
         public void configure(io.covey.plugin.PluginContext context) {
             ClassLoader own = getClass().getClassLoader();
@@ -113,8 +112,7 @@ class PluginsTest extends PluginFixture {
     /** Builds a plugin that needs its own JDBC driver. */
     private void buildDriverPlugin(String jar) throws Exception {
         String classes = directory.resolve("classes").toString();
-        String source =
-                """
+        String source = """
                 import java.sql.*;
                 public class Lookup implements io.covey.plugin.Plugin {
                     public void configure(io.covey.plugin.PluginContext context) {

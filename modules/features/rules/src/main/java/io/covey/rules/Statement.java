@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param steps the cost of evaluating the fields and WHERE once, without their data
  */
-record Statement(List<Field> fields, Expression where, @Nullable Loop loop, int steps, ZoneId localZone) {
+record Statement(
+        List<Field> fields, Expression where, @Nullable Loop loop, int steps, ZoneId localZone) {
     /** One entry of a field list. */
     @FunctionalInterface
     interface Field {

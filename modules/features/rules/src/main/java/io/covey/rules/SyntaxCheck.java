@@ -84,13 +84,12 @@ final class SyntaxCheck extends DefaultErrorStrategy {
             return error(token, "the quote is not closed");
         }
         String found = token.getType() == Token.EOF ? "end of the rule" : Values.excerpt(text);
-        String advice =
-                switch (text.toUpperCase(Locale.ROOT)) {
-                    case "LIKE" -> "; use regex_match(), or =~ for topics";
-                    case "IS" -> "; use is_null() or is_not_null()";
-                    case "BETWEEN" -> "; use >= and <=";
-                    default -> expected.isNil() ? "" : "; expected " + describe(expected);
-                };
+        String advice = switch (text.toUpperCase(Locale.ROOT)) {
+            case "LIKE" -> "; use regex_match(), or =~ for topics";
+            case "IS" -> "; use is_null() or is_not_null()";
+            case "BETWEEN" -> "; use >= and <=";
+            default -> expected.isNil() ? "" : "; expected " + describe(expected);
+        };
         return error(token, "unexpected " + found + advice);
     }
 

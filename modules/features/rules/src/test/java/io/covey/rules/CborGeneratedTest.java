@@ -50,11 +50,7 @@ class CborGeneratedTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             a11bffffffffffffffff01 | {"18446744073709551615":1}
             a13bffffffffffffffff01 | {"-18446744073709551616":1}
             8241ff442f773d3d       | ["/w==","L3c9PQ=="]

@@ -48,7 +48,8 @@ class ExpressionTest {
 
     @Test
     void everyFunctionHasAnExample() {
-        assertThat(FunctionTable.BUILT_IN.all()).allSatisfy(function -> assertThat(String.join("\n", rules()))
-                .containsPattern("\\b" + function.name() + "\\("));
+        assertThat(FunctionTable.BUILT_IN.all())
+                .allSatisfy(function ->
+                        assertThat(String.join("\n", rules())).containsPattern("\\b" + function.name() + "\\("));
     }
 }

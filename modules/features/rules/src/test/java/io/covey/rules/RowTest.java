@@ -40,9 +40,7 @@ class RowTest {
         assertThat(row.isPassThrough()).isTrue();
         assertThat(row.body()).isEqualTo(BINARY);
         assertThat(row.get("payload")).isEqualTo(BINARY);
-        assertThat(row.toString())
-                .isEqualTo(
-                        """
+        assertThat(row.toString()).isEqualTo("""
                 {"id":"00000000000F424000000000000000FF","clientid":"c1","username":"ann","topic":"t/1","qos":2,\
                 "payload":"AP8K","payload_encoding":"base64","flags":{"dup":false,"retain":true},\
                 "pub_props":{"User-Property":{"k":"2"},"Content-Type":"text/plain",\

@@ -228,13 +228,12 @@ class RuleFuzzTest {
         for (int changes = random.nextInt(1, 3); changes > 0; changes--) {
             int from = random.nextInt(bytes.length + 1);
             int to = Math.min(bytes.length, from + random.nextInt(4));
-            byte[] insert =
-                    switch (random.nextInt(4)) {
-                        case 0 -> new byte[] {(byte) random.nextInt(256)};
-                        case 1 -> Arrays.copyOfRange(bytes, random.nextInt(to + 1), to);
-                        case 2 -> pick(FRAGMENTS, random).getBytes(UTF_8);
-                        default -> new byte[0];
-                    };
+            byte[] insert = switch (random.nextInt(4)) {
+                case 0 -> new byte[] {(byte) random.nextInt(256)};
+                case 1 -> Arrays.copyOfRange(bytes, random.nextInt(to + 1), to);
+                case 2 -> pick(FRAGMENTS, random).getBytes(UTF_8);
+                default -> new byte[0];
+            };
             bytes = new ByteWriter(64)
                     .raw(bytes, 0, from)
                     .raw(insert)

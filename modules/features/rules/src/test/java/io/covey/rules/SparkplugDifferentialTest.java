@@ -337,12 +337,11 @@ class SparkplugDifferentialTest {
                 int number =
                         depth < 2 && random.oneIn(4) ? PROPERTY_SET + random.below(2) : 1 + random.below(LAST_SCALAR);
                 PropertyDataType type = PropertyDataType.fromInteger(number);
-                Object value =
-                        switch (number) {
-                            case PROPERTY_SET -> properties(depth + 1);
-                            case PROPERTY_SET_LIST -> List.of(properties(depth + 1), properties(depth + 1));
-                            default -> value(number, type.getClazz());
-                        };
+                Object value = switch (number) {
+                    case PROPERTY_SET -> properties(depth + 1);
+                    case PROPERTY_SET_LIST -> List.of(properties(depth + 1), properties(depth + 1));
+                    default -> value(number, type.getClazz());
+                };
                 set.put("k" + i, new PropertyValue<>(type, value));
             }
             return set;

@@ -22,11 +22,7 @@ class StatementTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             select qos q, 1 as "a b" from 'x', 't/+';                            | [{"q":1,"a b":1}]
             SELECT 'text', 1 + qos, upper( clientid ), (qos) FROM "#"            | [{"text":"text","1 + qos":2,"upper( clientid )":"C1","qos":1}]
             SELECT payload.a FROM "#" WHERE payload.b = 2                        | [{"payload":{"a":1}}]
@@ -84,11 +80,7 @@ class StatementTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             SELECT payload.x * 2 AS y FROM "#"                 | SELECT y: operator *: expected a number, got a missing value
             SELECT qos FROM "#" WHERE clientid > 1             | WHERE: expected a number, got 'c1'
             SELECT qos FROM "#" WHERE qos                      | WHERE: expected true or false, got 1

@@ -9,11 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SyntaxErrorTest {
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             ``                                          | 1  | unexpected end of the rule; expected SELECT or FOREACH
             SELECT FROM "t"                             | 8  | unexpected FROM; expected an expression
             SELECT a, FROM "t"                          | 11 | unexpected FROM; expected an expression

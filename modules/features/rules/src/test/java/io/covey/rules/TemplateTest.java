@@ -14,11 +14,7 @@ class TemplateTest {
     private static final Row ROW = Row.ofJson("{\"s\":\"a\\\"b\",\"f\":1.5e10,\"m\":{\"x-y\":[1,2],\"a.b\":true}}");
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             ${s}/${f}          | a"b/15000000000.0
             ${.s}              | a"b
             ${m.x-y}           | [1,2]
@@ -53,11 +49,7 @@ class TemplateTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             ab${s     | line 1, column 6: expected }
             ${}       | line 1, column 3: expected a field name
             ${a..b}   | line 1, column 5: expected a field name

@@ -55,10 +55,7 @@ class UntidyInputTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = ';',
-            textBlock =
-                    """
+    @CsvSource(delimiter = ';', textBlock = """
             SELECT payload.t AS t                ; t.x[1]    ; payload.t
             SELECT payload.a.b                   ; payload.a ; payload.c
             SELECT *                             ; payload.t ; t

@@ -193,13 +193,12 @@ record MessageTemplate(
 
     private static void addSpecial(Map<String, byte[]> headers, boolean unchanged, Properties.Builder properties) {
         headers.forEach((name, value) -> {
-            Property property =
-                    switch (name) {
-                        case "content-type" -> unchanged ? Property.CONTENT_TYPE : null;
-                        case "response-topic" -> Property.RESPONSE_TOPIC;
-                        case "correlation-data" -> Property.CORRELATION_DATA;
-                        default -> null;
-                    };
+            Property property = switch (name) {
+                case "content-type" -> unchanged ? Property.CONTENT_TYPE : null;
+                case "response-topic" -> Property.RESPONSE_TOPIC;
+                case "correlation-data" -> Property.CORRELATION_DATA;
+                default -> null;
+            };
             if (property != null && value.length > Utf8.BYTES_MAX) {
                 throw new IllegalArgumentException("the header " + HEADER_PREFIX + name + " exceeds 65535 bytes");
             } else if (property == Property.CORRELATION_DATA) {

@@ -81,9 +81,11 @@ final class RunningSource implements RecordLog.Listener {
     }
 
     private SinkPort leastUsedPort() {
-        return Collections.min(ports, Comparator.comparingLong(port -> workers.stream()
-                .filter(worker -> worker.port.equals(port))
-                .count()));
+        return Collections.min(
+                ports,
+                Comparator.comparingLong(port -> workers.stream()
+                        .filter(worker -> worker.port.equals(port))
+                        .count()));
     }
 
     @Override

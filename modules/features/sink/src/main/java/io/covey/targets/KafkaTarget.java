@@ -71,8 +71,9 @@ final class KafkaTarget implements SinkTarget {
     @Override
     public CompletionStage<WriteResult> check() {
         // During an outage, the writers occupy all pooled threads.
-        return CompletableFuture.supplyAsync(this::readMetadata, task -> TargetThreads.daemon(settings.sink, task)
-                .start());
+        return CompletableFuture.supplyAsync(
+                this::readMetadata,
+                task -> TargetThreads.daemon(settings.sink, task).start());
     }
 
     private WriteResult readMetadata() {

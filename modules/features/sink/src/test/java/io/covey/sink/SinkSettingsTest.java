@@ -30,11 +30,7 @@ class SinkSettingsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             type=republish;topic=out                           | sinks.s: selects no messages (sinks.s.topic is from --set)
             topics=a;sql=SELECT * FROM "a"                     | sinks.s.topics: 'a' (from --set) is not allowed; expected either
             sql=SELECT FROM                                    | sinks.s.sql: 'SELECT FROM' (from --set) is invalid: line 1, column

@@ -71,11 +71,7 @@ class SourceSettingsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '~',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
                     servers=                       | sources.a.servers: missing (sources.a.type is kafka
                     topics=                        | either topics with Kafka topics, or sql
                     sql=SELECT * FROM "commands"   | either topics with Kafka topics, or sql

@@ -107,8 +107,9 @@ class HttpTargetTest {
         server.behavior = request -> request.text().equals("a,b") ? new Reply(415, "") : Webhook.OK;
         try (TestSink sink = sink()) {
             assertThat(sink.write(typed(1, "{}", "text/plain\r\nX-Role: admin"), typed(2, "a,b", "text/csv")))
-                    .isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.delivered())
-                            .isOne());
+                    .isInstanceOfSatisfying(
+                            Rejected.class,
+                            rejected -> assertThat(rejected.delivered()).isOne());
         }
         assertThat(server.requests).map(r -> r.header("Content-Type")).containsExactly("application/json", "text/csv");
     }

@@ -93,9 +93,11 @@ class KafkaTargetTest {
 
     private static void awaitRetry(TestSink sink, List<SinkRecord> records, String reason) {
         Programs.eventually(() -> assertThat(sink.write(records))
-                .isInstanceOfSatisfying(Retry.class, retry -> assertThat(retry.reason())
-                        .containsIgnoringCase(reason)
-                        .doesNotContain("s3cret")));
+                .isInstanceOfSatisfying(
+                        Retry.class,
+                        retry -> assertThat(retry.reason())
+                                .containsIgnoringCase(reason)
+                                .doesNotContain("s3cret")));
     }
 
     /** On a busy machine, an attempt may time out before it reaches the planned fault. */

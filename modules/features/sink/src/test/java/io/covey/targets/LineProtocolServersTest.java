@@ -30,8 +30,7 @@ class LineProtocolServersTest {
     private static final String BODY = "body=pumps,device=${clientid},site=${payload.site}"
             + " note=${payload.note},temp=${payload.temp},starts=${payload.starts}i ${timestamp}";
 
-    private static final String INFLUXDB_CONFIGURATION =
-            """
+    private static final String INFLUXDB_CONFIGURATION = """
             reporting-disabled = true
             bind-address = "127.0.0.1:%2$d"
             [meta]

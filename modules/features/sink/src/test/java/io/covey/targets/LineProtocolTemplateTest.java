@@ -16,11 +16,7 @@ class LineProtocolTemplateTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     ${a},${a}=${a} ${a}=${a}       | {'a':'x, =y'}         | x\\,\\ =y,x\\,\\ \\=y=x\\,\\ \\=y x\\,\\ \\=y="x, =y"
                     m v="<${a}>"                   | {'a':'\\'\\\\'}       | m v="<\\"\\\\>"
                     m a=${a},b=${b},c=${a}i ${a}00 | {'a':2,'b':true}      | m a=2,b=true,c=2i 200
@@ -40,11 +36,7 @@ class LineProtocolTemplateTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     m,t=${a} v=1 | {'a':'x\\nm v=2'} | line break
                     m v=${a}     | {'a':'x\\nm v=2'} | line break
                     m,t=${a} v=1 | {'a':'x\\\\'}     | backslash

@@ -8,11 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SqlStatementTest {
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '~',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
                     POSTGRESQL | insert into t (a) values (f(${a}), ')?;') on conflict do nothing; | insert into t (a) values (f(?), ')?;'),(f(?), ')?;') on conflict do nothing
                     POSTGRESQL | INSERT /* it's */ INTO "t(" VALUES ('a${a}', $x$'$x$, E'\\'')    | INSERT /* it's */ INTO "t(" VALUES (?, $x$'$x$, E'\\''),(?, $x$'$x$, E'\\'')
                     MYSQL      | INSERT INTO `t'` VALUES ("${a}", 'a\\'b') # it's                 | INSERT INTO `t'` VALUES (?, 'a\\'b'),(?, 'a\\'b') # it's
@@ -24,11 +20,7 @@ class SqlStatementTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '~',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
                     POSTGRESQL | INSERT INTO t VALUES (${a}) ON CONFLICT (a) DO UPDATE SET b = 1
                     POSTGRESQL | INSERT INTO t VALUES (${a}, (SELECT max(b) + 1 FROM t))
                     POSTGRESQL | INSERT INTO t VALUES (${a}), (1)

@@ -24,11 +24,7 @@ class TargetConfigurationTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     url=                                     | url              | missing
                     url=ftp://user:s3cret@localhost          | url              | http://
                     url=http://${clientid}.localhost/        | url              | in its path or query
@@ -57,11 +53,7 @@ class TargetConfigurationTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     url=                                          | url            | missing
                     url=postgres://user:s3cret@localhost/plant    | url            | jdbc:postgresql://
                     statement=                                    | statement      | missing
@@ -80,11 +72,7 @@ class TargetConfigurationTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     servers=                                | servers         | missing
                     servers=localhost:99999                 | servers         | HOST:PORT
                     topic=                                  | topic           | missing
@@ -108,16 +96,14 @@ class TargetConfigurationTest {
 
     @Test
     void anOauthUrlThatKafkaDoesNotAllowHasARemedy(@TempDir Path directory) throws Exception {
-        Path file = Files.writeString(
-                directory.resolve("kafka.properties"),
-                """
+        Path file = Files.writeString(directory.resolve("kafka.properties"), """
                 security.protocol=SASL_PLAINTEXT
                 sasl.mechanism=OAUTHBEARER
                 sasl.login.callback.handler.class=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler
                 sasl.oauthbearer.token.endpoint.url=%s
                 sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required;
-                """
-                        .formatted(directory.resolve("token").toUri()));
+                """.formatted(
+                        directory.resolve("token").toUri()));
 
         try (TestSink sink = new TestSink("kafka", "servers=localhost", "topic=plant", "properties-file=" + file)) {
             assertThat(((WriteResult.Retry) sink.check()).reason())

@@ -62,9 +62,7 @@ final class TestDatabase {
     /** Starts a pooler in transaction mode, whose clients all share one server connection. */
     Process startPgBouncer(int listenPort) throws IOException, InterruptedException {
         Programs.require("/usr/sbin/pgbouncer");
-        Path file = Files.writeString(
-                directory.resolve("pgbouncer.ini"),
-                """
+        Path file = Files.writeString(directory.resolve("pgbouncer.ini"), """
                 [databases]
                 plant = host=127.0.0.1 port=%d user=covey password=%s pool_size=1
                 [pgbouncer]
@@ -73,8 +71,7 @@ final class TestDatabase {
                 unix_socket_dir =
                 auth_type = any
                 pool_mode = transaction
-                """
-                        .formatted(port, PASSWORD, listenPort));
+                """.formatted(port, PASSWORD, listenPort));
         Process pooler = Programs.start(asAccount("/usr/sbin/pgbouncer", file.toString()), directory.resolve("log"));
         Programs.eventually(() -> new Socket(InetAddress.getLoopbackAddress(), listenPort).close());
         return pooler;

@@ -22,8 +22,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 final class TestKafka {
     static final String PASSWORD = "s3cret\"\\;";
 
-    private static final String CONFIGURATION =
-            """
+    private static final String CONFIGURATION = """
             process.roles=broker,controller
             node.id=1
             log.dirs=%1$s/data

@@ -21,8 +21,7 @@ final class EcmaRegex {
             + "\\x{ff00}-\\x{10ffff}";
 
     /** The long names and aliases of Unicode's general categories, with their short names. */
-    private static final Map<String, String> CATEGORIES = categories(
-            """
+    private static final Map<String, String> CATEGORIES = categories("""
             Letter=L Cased_Letter=LC Uppercase_Letter=Lu Lowercase_Letter=Ll Titlecase_Letter=Lt Modifier_Letter=Lm
             Other_Letter=Lo Mark=M Combining_Mark=M Nonspacing_Mark=Mn Spacing_Mark=Mc Enclosing_Mark=Me Number=N
             Decimal_Number=Nd digit=Nd Letter_Number=Nl Other_Number=No Punctuation=P punct=P Connector_Punctuation=Pc

@@ -143,15 +143,14 @@ final class SchemaCompiler {
             if (ANNOTATIONS.contains(getValue())) {
                 return null;
             }
-            long patternSteps =
-                    switch (getValue()) {
-                        case "pattern" -> regex(argument.asText()).stepsPerCharacter();
-                        case "patternProperties", "additionalProperties" ->
-                            parent.getSchemaNode().path("patternProperties").properties().stream()
-                                    .mapToLong(field -> regex(field.getKey()).stepsPerCharacter())
-                                    .sum();
-                        default -> 0;
-                    };
+            long patternSteps = switch (getValue()) {
+                case "pattern" -> regex(argument.asText()).stepsPerCharacter();
+                case "patternProperties", "additionalProperties" ->
+                    parent.getSchemaNode().path("patternProperties").properties().stream()
+                            .mapToLong(field -> regex(field.getKey()).stepsPerCharacter())
+                            .sum();
+                default -> 0;
+            };
             KeywordValidator validator = keyword.newValidator(location, withNamesEscaped(argument), parent, context);
             unresolved.add(validator);
             return new MeteredValidator(validator, argument, patternSteps);

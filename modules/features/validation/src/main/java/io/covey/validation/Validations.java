@@ -33,7 +33,8 @@ public final class Validations {
      * @param enforced false in report-only mode
      * @param failure why the tested message is invalid; null if it is valid or there is none
      */
-    public record Outcome(String validation, boolean enforced, @Nullable String failure) {}
+    public record Outcome(
+            String validation, boolean enforced, @Nullable String failure) {}
 
     /**
      * A validation on this node. Its counts are since the node started.
@@ -138,8 +139,10 @@ public final class Validations {
     }
 
     private Stream<Validation> matching(String topic) {
-        return active.stream().map(monitor -> monitor.validation).filter(validation -> validation.topicFilters.stream()
-                .anyMatch(filter -> TopicFilters.matches(filter, Namespace.local(topic))));
+        return active.stream()
+                .map(monitor -> monitor.validation)
+                .filter(validation -> validation.topicFilters.stream()
+                        .anyMatch(filter -> TopicFilters.matches(filter, Namespace.local(topic))));
     }
 
     List<ValidationMonitor> active() {

@@ -89,11 +89,7 @@ class ValidationsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             true | {'a':[1,null,'ü']} | valid
             true | `` | invalid_json
             true | {} {} | invalid_json
@@ -204,11 +200,7 @@ class ValidationsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             payload.id = clientid AND username = 'ann' | {'id':'pump'} | valid
             payload.t < 5 | {'t':5} | condition
             payload.t < 5 | {} | condition
@@ -260,11 +252,7 @@ class ValidationsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             schema | {type: nummer} | /type: does not have a value in the enumeration
             schema | '{"type": }' | line 1, column 10
             schema | '{"type": "number",}' | without comments or trailing commas
@@ -337,9 +325,7 @@ class ValidationsTest {
 
     @Test
     void aSchemaMayBeNestedYamlAsHelmWritesIt(@TempDir Path directory) throws IOException {
-        Path file = Files.writeString(
-                directory.resolve("covey.yaml"),
-                """
+        Path file = Files.writeString(directory.resolve("covey.yaml"), """
                 validations:
                   v:
                     topics: [t/1]

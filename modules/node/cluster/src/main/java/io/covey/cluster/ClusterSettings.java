@@ -42,7 +42,8 @@ public record ClusterSettings(
      * @param isRequired whether nodes without the secret are refused
      * @param former the previous secret, which is also accepted during a rotation; null for none
      */
-    public record Secret(String text, boolean isRequired, @Nullable String former) {
+    public record Secret(
+            String text, boolean isRequired, @Nullable String former) {
         /** Omits the secret, so that it is never logged. */
         @Override
         public String toString() {

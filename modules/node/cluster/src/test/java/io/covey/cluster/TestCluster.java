@@ -90,8 +90,9 @@ public final class TestCluster implements AutoCloseable {
     public void awaitEqualReplicas() {
         for (int partition = 0; partition < TestMember.PARTITIONS; partition++) {
             int each = partition;
-            members.get(0).await(() -> Replicas.of(members, each, 0, Bucket::digest)
-                    .equals(Replicas.of(members, each, 1, Bucket::digest)));
+            members.get(0)
+                    .await(() -> Replicas.of(members, each, 0, Bucket::digest)
+                            .equals(Replicas.of(members, each, 1, Bucket::digest)));
         }
     }
 

@@ -200,12 +200,11 @@ record Setting(
      * be part of the value.
      */
     private String unquoted(String value) {
-        boolean isWhole =
-                switch (type) {
-                    case TEXT, SECRET, OPTION -> false;
-                    case LINES -> QUOTED_AS_A_WHOLE.matcher(value).matches();
-                    default -> PLAINLY_QUOTED.matcher(value).matches();
-                };
+        boolean isWhole = switch (type) {
+            case TEXT, SECRET, OPTION -> false;
+            case LINES -> QUOTED_AS_A_WHOLE.matcher(value).matches();
+            default -> PLAINLY_QUOTED.matcher(value).matches();
+        };
         return isWhole ? inside(value) : unquotedText(value);
     }
 

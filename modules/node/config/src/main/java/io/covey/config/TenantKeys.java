@@ -109,9 +109,10 @@ public final class TenantKeys {
     /** Returns whether clients can have a tenant. */
     public static boolean isEnabled(Configuration configuration) {
         return !configuration.get(ATTRIBUTE).isEmpty()
-                || configuration.listeners().stream().anyMatch(listener -> !configuration
-                        .get(ListenerKeys.TENANT.named(listener.name()))
-                        .isEmpty());
+                || configuration.listeners().stream()
+                        .anyMatch(listener -> !configuration
+                                .get(ListenerKeys.TENANT.named(listener.name()))
+                                .isEmpty());
     }
 
     /** Returns the tenants for which a key such as {@link #SUSPENDED} is true. */

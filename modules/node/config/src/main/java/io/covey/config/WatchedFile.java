@@ -204,7 +204,11 @@ public final class WatchedFile<T> {
      * File metadata that changes when the file is written or replaced, or when a symlink gets a new target. On Unix it also
      * changes with the owner or permissions, which may make the file readable. All values are 0 for a missing file.
      */
-    public record FileStamp(long modifiedNanos, long changedNanos, long bytes, @Nullable Object identity) {
+    public record FileStamp(
+            long modifiedNanos,
+            long changedNanos,
+            long bytes,
+            @Nullable Object identity) {
         private static final FileStamp MISSING = new FileStamp(0, 0, 0, null);
         private static final boolean IS_UNIX =
                 FileSystems.getDefault().supportedFileAttributeViews().contains("unix");

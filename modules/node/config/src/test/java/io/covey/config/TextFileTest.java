@@ -16,8 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The same configuration, saved by editors of several systems. */
 class TextFileTest {
-    private static final String CLEAN =
-            """
+    private static final String CLEAN = """
             # the kitchen's
             node:
               name: Küche

@@ -22,10 +22,7 @@ class ReloadScopeTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             | auth.http.url=http://a/ log.format=json cluster.rebalance=auto schemas.s.type=cbor |
             | node.name=b log.connections=true | node.name
             | listeners.b.port=2 |
@@ -52,9 +49,10 @@ class ReloadScopeTest {
         ReloadScope scope = ReloadScope.of(running, wanted);
 
         assertThat(scope.restartRequired()).isEqualTo(restartKey == null ? List.of() : List.of(restartKey));
-        assertThat(scope.applicable().keys()).isEqualTo(wanted.keys()).allSatisfy(key -> assertThat(
-                        scope.applicable().text(key))
-                .isEqualTo((key.equals(restartKey) ? running : wanted).text(key)));
+        assertThat(scope.applicable().keys())
+                .isEqualTo(wanted.keys())
+                .allSatisfy(key -> assertThat(scope.applicable().text(key))
+                        .isEqualTo((key.equals(restartKey) ? running : wanted).text(key)));
     }
 
     @ParameterizedTest

@@ -20,7 +20,11 @@ import org.jspecify.annotations.Nullable;
  * @param password the password of an encrypted key or a PKCS#12 file; empty for none
  * @param chain a file with further intermediates of a server certificate, or null
  */
-public record CertificateFiles(Path certificate, @Nullable Path key, Secret password, @Nullable Path chain) {
+public record CertificateFiles(
+        Path certificate,
+        @Nullable Path key,
+        Secret password,
+        @Nullable Path chain) {
     public CertificateFiles(Path certificate, @Nullable Path key, Secret password) {
         this(certificate, key, password, null);
     }

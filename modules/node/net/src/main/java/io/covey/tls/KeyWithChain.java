@@ -57,12 +57,11 @@ record KeyWithChain(PrivateKey key, List<X509Certificate> chain) {
         if (!key.getAlgorithm().equals(of.getAlgorithm())) {
             return false;
         }
-        String algorithm =
-                switch (key.getAlgorithm()) {
-                    case "RSA" -> "SHA256withRSA";
-                    case "EC" -> "SHA256withECDSA";
-                    default -> key.getAlgorithm();
-                };
+        String algorithm = switch (key.getAlgorithm()) {
+            case "RSA" -> "SHA256withRSA";
+            case "EC" -> "SHA256withECDSA";
+            default -> key.getAlgorithm();
+        };
         try {
             Signature signing = Signature.getInstance(algorithm);
             signing.initSign(key);

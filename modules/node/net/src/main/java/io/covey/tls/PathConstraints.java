@@ -97,8 +97,10 @@ final class PathConstraints {
         CertificateExtensions.read(link, Extension.authorityKeyIdentifier, AuthorityKeyIdentifier::getInstance);
         CertificateExtensions.read(link, Extension.subjectKeyIdentifier, SubjectKeyIdentifier::getInstance);
         CertificateExtensions.read(link, Extension.subjectAlternativeName, GeneralNames::getInstance);
-        CertificateExtensions.read(link, Extension.cRLDistributionPoints, value -> CRLDistPoint.getInstance(value)
-                .getDistributionPoints());
+        CertificateExtensions.read(
+                link,
+                Extension.cRLDistributionPoints,
+                value -> CRLDistPoint.getInstance(value).getDistributionPoints());
         ExtendedKeyUsage purposes =
                 CertificateExtensions.read(link, Extension.extendedKeyUsage, ExtendedKeyUsage::getInstance);
         if (purposes != null && !purposes.hasKeyPurposeId(KeyPurposeId.id_kp_clientAuth)) {

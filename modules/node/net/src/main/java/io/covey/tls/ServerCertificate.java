@@ -36,7 +36,11 @@ public final class ServerCertificate extends X509ExtendedKeyManager {
      * @param before the previous version, kept for handshakes that are still in progress
      */
     private record LoadedVersion(
-            String alias, KeyWithChain identity, HostNames names, byte[] bytes, @Nullable LoadedVersion before) {
+            String alias,
+            KeyWithChain identity,
+            HostNames names,
+            byte[] bytes,
+            @Nullable LoadedVersion before) {
         LoadedVersion(String alias, KeyWithChain identity, byte[] bytes, @Nullable LoadedVersion before) {
             this(alias, identity, HostNames.of(identity.chain().get(0)), bytes, before);
         }

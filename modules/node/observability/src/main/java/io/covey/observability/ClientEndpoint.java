@@ -12,7 +12,11 @@ import org.jspecify.annotations.Nullable;
  * @param address the remote address and port, or the empty string if unknown
  * @param version the MQTT version; null if the client sent no CONNECT
  */
-public record ClientEndpoint(Identity identity, String address, String listener, @Nullable ProtocolVersion version) {
+public record ClientEndpoint(
+        Identity identity,
+        String address,
+        String listener,
+        @Nullable ProtocolVersion version) {
     /** Longer user names are truncated to this many characters. */
     static final int USER_MAX = 256;
 

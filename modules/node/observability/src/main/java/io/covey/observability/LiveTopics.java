@@ -76,7 +76,12 @@ public final class LiveTopics {
      * @param rate messages per second over the last ten seconds
      * @param last the last message of the topic that ends with this name, or null if there was none
      */
-    public record Branch(String name, int below, long messages, double rate, @Nullable Value last) {}
+    public record Branch(
+            String name,
+            int below,
+            long messages,
+            double rate,
+            @Nullable Value last) {}
 
     /** The statistics of one topic. */
     private static final class Topic {

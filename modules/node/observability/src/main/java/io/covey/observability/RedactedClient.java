@@ -9,8 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A view of a client with secrets removed from the user name, for the log and the client history. */
 record RedactedClient(
-        String clientId, Identity identity, String remoteAddress, @Nullable ProtocolVersion version, String listener)
-        implements ClientName {
+        String clientId,
+        Identity identity,
+        String remoteAddress,
+        @Nullable ProtocolVersion version,
+        String listener) implements ClientName {
     /** @param hidden whether the whole user name is a secret, which an attribute may repeat */
     static ClientName of(ClientName client, boolean hidden) {
         Identity given = client.identity();

@@ -93,11 +93,13 @@ public final class StorageMetrics implements StorageEvents {
         meters.register(Metric.SPILL_WARNING_BYTES, () -> usage.get().warningBytes());
         meters.register(Metric.SPILL_FILE_BYTES, () -> usage.get().fileBytes());
         meters.register(Metric.SPILL_UNTIL_FULL_SECONDS, () -> usage.get().secondsUntilFull());
-        meters.register(Metric.QUEUE_UNTIL_BLOCKED_SECONDS, () -> usage.get().forecasts().stream()
-                .mapToLong(BlockForecast::seconds)
-                .filter(seconds -> seconds >= 0)
-                .min()
-                .orElse(-1));
+        meters.register(
+                Metric.QUEUE_UNTIL_BLOCKED_SECONDS,
+                () -> usage.get().forecasts().stream()
+                        .mapToLong(BlockForecast::seconds)
+                        .filter(seconds -> seconds >= 0)
+                        .min()
+                        .orElse(-1));
         meters.register(Metric.SPILL_MISSING_MESSAGES, () -> usage.get().copy().missingMessages());
         meters.register(
                 Metric.SPILL_STALLED_PARTITIONS, () -> usage.get().copy().stalledPartitions());

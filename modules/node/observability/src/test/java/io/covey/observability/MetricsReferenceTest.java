@@ -29,8 +29,7 @@ class MetricsReferenceTest {
     }
 
     private static String reference() {
-        StringBuilder text = new StringBuilder(
-                """
+        StringBuilder text = new StringBuilder("""
                 # Metrics
 
                 <!-- Generated from Metric.java by MetricsReferenceTest. Do not edit. -->
@@ -51,8 +50,7 @@ class MetricsReferenceTest {
                 row(text, metric, metric.kind().name().toLowerCase(Locale.ROOT));
             }
         }
-        text.append(
-                """
+        text.append("""
 
                 ## Java and the process
 

@@ -23,8 +23,7 @@ public record ClientIdentity(
     public static final String EMPTY_ACL = "{}";
 
     /** The value of {@link #ACL} for a superuser. */
-    public static final String SUPERUSER_ACL =
-            """
+    public static final String SUPERUSER_ACL = """
         {"acl":[{"permission":"allow","action":"all","topics":["#","$SYS/#","$events/#","$share/#"]}]}""";
 
     /**

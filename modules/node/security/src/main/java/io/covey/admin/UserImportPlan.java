@@ -88,9 +88,11 @@ public final class UserImportPlan {
             if (store.json(RecordKind.USER, scoped.name()) != null) {
                 return scoped;
             }
-            String owner = owners.computeIfAbsent(entry.name(), name -> users.existing(name)
-                    .getJsonObject(Users.ATTRIBUTES, new JsonObject())
-                    .getString(UserFile.NAMESPACE, entry.namespace()));
+            String owner = owners.computeIfAbsent(
+                    entry.name(),
+                    name -> users.existing(name)
+                            .getJsonObject(Users.ATTRIBUTES, new JsonObject())
+                            .getString(UserFile.NAMESPACE, entry.namespace()));
             if (owner.equals(entry.namespace())) {
                 return entry;
             }

@@ -180,11 +180,12 @@ public final class Users {
         texts(user, RULES)
                 .forEach(rule -> rules.append("the user's rules\t").append(rule).append('\n'));
         for (String role : texts(user, ROLES)) {
-            roles.apply(role).forEach(rule -> rules.append("role ")
-                    .append(role)
-                    .append('\t')
-                    .append(rule)
-                    .append('\n'));
+            roles.apply(role)
+                    .forEach(rule -> rules.append("role ")
+                            .append(role)
+                            .append('\t')
+                            .append(rule)
+                            .append('\n'));
         }
 
         return new ClusterAccounts.User(
@@ -259,7 +260,9 @@ public final class Users {
 
     /** What a user may do, and its attributes. Null keeps the current value. */
     public record Profile(
-            @Nullable List<String> rules, @Nullable List<String> roles, @Nullable Map<String, String> attributes) {}
+            @Nullable List<String> rules,
+            @Nullable List<String> roles,
+            @Nullable Map<String, String> attributes) {}
 
     /** Creates or changes a user. A null hash keeps the current password. */
     public List<String> put(String name, @Nullable String hash, Profile profile, PasswordFile file) {

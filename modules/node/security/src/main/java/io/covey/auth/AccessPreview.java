@@ -42,7 +42,10 @@ public final class AccessPreview implements AutoCloseable {
      * @param deniedFilter a subscription that would lose topics, or null
      * @param deniedTopic the topic of its last publish if that would be denied, or null
      */
-    public record Loss(@Nullable String disconnection, @Nullable String deniedFilter, @Nullable String deniedTopic) {
+    public record Loss(
+            @Nullable String disconnection,
+            @Nullable String deniedFilter,
+            @Nullable String deniedTopic) {
         private static final Loss NONE = new Loss(null, null, null);
     }
 

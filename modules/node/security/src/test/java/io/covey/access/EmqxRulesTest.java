@@ -16,8 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** EMQX's acl.conf means the same here. */
 class EmqxRulesTest {
     /** Much like the file that comes with EMQX 5. */
-    private static final String DEFAULT =
-            """
+    private static final String DEFAULT = """
             %%--------------------------------------------------------------------
             %% -type(ipaddr() :: {ipaddr, string()}).
 
@@ -73,8 +72,7 @@ class EmqxRulesTest {
 
     @Test
     void conditionsAndLimitsHold() {
-        String file =
-                """
+        String file = """
                 {allow, {'and', [{user, "ann"}, {ipaddrs, ["10.0.0.0/24", "10.9.0.1"]}]},
                     {publish, [{qos, [0, 1]}, {retain, false}]}, ["t/${clientid}", <<"b">>]}.
                 {allow, {'or', [{client, "c1"}, {clientid, {re, "^x"}}]}, pubsub, ["or"]}.
@@ -136,10 +134,7 @@ class EmqxRulesTest {
 
     @Test
     void denyRulesHoldInEverySpelling() {
-        ClientRules ann = rules(
-                "ann",
-                "10.0.0.1",
-                """
+        ClientRules ann = rules("ann", "10.0.0.1", """
                 {deny, all, subscribe, ["eq plant/#"]}.
                 {deny, all, {publish, [{qos, 1}, {qos, 2}]}, all}.
                 {allow, all}.

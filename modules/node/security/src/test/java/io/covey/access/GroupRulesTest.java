@@ -24,10 +24,7 @@ class GroupRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     allow #                                                  | ONLY_OWN
                     allow orders/#; deny all                                 | ONLY_OWN
                     allow orders/#; deny subscribe +/+/#                     | ONLY_OWN

@@ -16,8 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Files that Mosquitto reads as its acl_file mean the same here. */
 class MosquittoRulesTest {
     /** Much like the example that comes with Mosquitto. */
-    private static final String EXAMPLE =
-            """
+    private static final String EXAMPLE = """
             # This affects access control for clients with no username.
             topic read $SYS/#
 

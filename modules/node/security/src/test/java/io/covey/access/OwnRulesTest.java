@@ -39,8 +39,7 @@ class OwnRulesTest {
 
     @Test
     void aListOfRulesIsAskedInItsOrder() {
-        Permissions own = permissions(
-                """
+        Permissions own = permissions("""
                 [{"permission": "allow", "action": "publish", "topic": "t/${clientid}"},
                  {"permission": "allow", "action": "subscribe", "topic": "eq t/1/#", "qos": [1]},
                  {"permission": "deny", "action": "publish", "topic": "t/2", "retain": true},
@@ -107,8 +106,7 @@ class OwnRulesTest {
 
     @Test
     void aRuleMayBeForSomeAddresses() {
-        Permissions own = permissions(
-                """
+        Permissions own = permissions("""
                 [{"permission": "allow", "action": "publish", "topic": "a", "ipaddr": "10.0.0.0/24"},
                  {"permission": "allow", "action": "publish", "topic": "b", "ipaddr": "10.9.0.0/24"}]
                 """);
@@ -145,8 +143,7 @@ class OwnRulesTest {
 
     @Test
     void acceptsTheShortFormsOfEmqx() {
-        Permissions own = permissions(
-                """
+        Permissions own = permissions("""
                 [{"permission": "allow", "action": "pub", "topic": "a", "qos": "0,1", "retain": 0},
                  {"permission": "allow", "action": "sub", "topic": "b"},
                  {"permission": "deny", "action": "all", "topics": []}]

@@ -75,23 +75,21 @@ class RulesModelTest {
         int count = 1 + random.nextInt(12);
         for (int i = 0; i < count; i++) {
             boolean allow = random.nextInt(3) > 0;
-            String who =
-                    switch (random.nextInt(6)) {
-                        case 0 -> "user a ";
-                        case 1 -> "client b ";
-                        case 2 -> "user a client a ";
-                        case 3 -> "address 10.0.0.0/31 ";
-                        default -> "";
-                    };
-            String action =
-                    switch (random.nextInt(7)) {
-                        case 0 -> "publish ";
-                        case 1 -> "subscribe ";
-                        case 2 -> partial ? "" : "qos 0-1 ";
-                        case 3 -> "publish retain false ";
-                        case 4 -> "publish qos 1 retain true ";
-                        default -> "";
-                    };
+            String who = switch (random.nextInt(6)) {
+                case 0 -> "user a ";
+                case 1 -> "client b ";
+                case 2 -> "user a client a ";
+                case 3 -> "address 10.0.0.0/31 ";
+                default -> "";
+            };
+            String action = switch (random.nextInt(7)) {
+                case 0 -> "publish ";
+                case 1 -> "subscribe ";
+                case 2 -> partial ? "" : "qos 0-1 ";
+                case 3 -> "publish retain false ";
+                case 4 -> "publish qos 1 retain true ";
+                default -> "";
+            };
             Rule rule = RuleParser.parse(
                     (allow ? "allow " : "deny ") + who + action + filter(true) + ", " + filter(true),
                     RuleLocation.line("rules", i + 1));

@@ -8,10 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ShadowedRulesTest {
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
 allow all                          | deny publish door                  | has no effect
 allow meters/#                     | deny subscribe meters/+/key        | has no effect
 allow meters/#                     | allow publish meters/%u            | has no effect

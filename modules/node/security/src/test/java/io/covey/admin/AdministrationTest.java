@@ -310,11 +310,12 @@ class AdministrationTest {
         }
 
         assertThat(users.count()).isEqualTo(3);
-        assertThat(Stream.of("ann", "$tenants/beta/ann", "$tenants/gamma/ann").map(name -> a.state
-                        .run(() -> users.describe(name, NO_FILE))
-                        .join()
-                        .attributes()
-                        .get("namespace")))
+        assertThat(Stream.of("ann", "$tenants/beta/ann", "$tenants/gamma/ann")
+                        .map(name -> a.state
+                                .run(() -> users.describe(name, NO_FILE))
+                                .join()
+                                .attributes()
+                                .get("namespace")))
                 .containsExactly("acme", "beta", "gamma");
     }
 

@@ -313,8 +313,9 @@ class StoredRulesTest implements ClusterAccounts {
         AccessControl tester = chain.access().ofListener(login.listener);
         if (step.reason() != ReasonCode.SUCCESS) {
             assertThat(step.why()).contains("no ACL rule applies");
-            assertThat(TOPICS).noneMatch(topic -> tester.test(client, true, topic, qos, flag)
-                    .allowed());
+            assertThat(TOPICS)
+                    .noneMatch(
+                            topic -> tester.test(client, true, topic, qos, flag).allowed());
             return;
         }
         for (String topic : TOPICS) {

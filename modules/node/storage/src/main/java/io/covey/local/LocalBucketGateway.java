@@ -35,7 +35,8 @@ final class LocalBucketGateway implements BucketGateway {
     /** Whether one of them must wait for a sync. Confined to the bucket thread. */
     private boolean isSyncNeeded;
 
-    private record PendingReply(BatchCallback answer, @Nullable BatchOutcome outcome, boolean mustSync) {
+    private record PendingReply(
+            BatchCallback answer, @Nullable BatchOutcome outcome, boolean mustSync) {
         /** @param awaitingSync receives the listener of a batch that waits for a sync */
         void deliver(boolean written, List<Consumer<Boolean>> awaitingSync) {
             if (outcome instanceof BatchOutcome.Rejected refused) {

@@ -113,8 +113,10 @@ final class ShortageMonitor {
      */
     List<Shortage> divide(List<SpaceUse> atRisk) {
         return Stream.concat(
-                        atRisk.stream().filter(SpaceUse::isShort).map(space -> scanner.censusOf(space.partitions())
-                                .divide(space)),
+                        atRisk.stream()
+                                .filter(SpaceUse::isShort)
+                                .map(space ->
+                                        scanner.censusOf(space.partitions()).divide(space)),
                         Stream.of(withFullQueues)
                                 .filter(full -> !full.isEmpty())
                                 .map(Shortage::ofFullQueues))
@@ -168,9 +170,10 @@ final class ShortageMonitor {
         List<BlockForecast> found = new ArrayList<>();
         for (int partition = 0; limits != null && partition < partitions; partition++) {
             Optional<QueueInventory.Fill> fullest = load.ownsMessages(partition)
-                    ? scanner.ofBucket(partition, Optional.empty(), bucket -> bucket.spilled()
-                            .inventory()
-                            .fullest(limits))
+                    ? scanner.ofBucket(
+                            partition,
+                            Optional.empty(),
+                            bucket -> bucket.spilled().inventory().fullest(limits))
                     : null;
             if (fullest == null || fullest.isEmpty()) {
                 continue;

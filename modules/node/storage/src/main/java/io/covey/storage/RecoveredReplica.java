@@ -19,7 +19,10 @@ public final class RecoveredReplica {
 
     /** At most one of {@code bucket} and {@code encoded} is set. */
     private record State(
-            @Nullable Bucket bucket, @Nullable EncodedReplica encoded, @Nullable String damage, long replayNanos) {}
+            @Nullable Bucket bucket,
+            @Nullable EncodedReplica encoded,
+            @Nullable String damage,
+            long replayNanos) {}
 
     /**
      * @param bucket null if the disk has none

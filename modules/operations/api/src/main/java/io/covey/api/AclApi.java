@@ -29,18 +29,30 @@ public final class AclApi {
             @Doc("ACL rules in the syntax of access.rules") List<String> rules,
             String source,
             boolean overridden,
-            @Doc("the ACL file whose rules follow, or the empty string") String file,
-            @Doc("the active content of access.file and of the listeners' ACL files") List<AclFile> files,
-            @Doc("the ETag without its quotes, for If-Match") String version,
+
+            @Doc("the ACL file whose rules follow, or the empty string")
+            String file,
+
+            @Doc("the active content of access.file and of the listeners' ACL files")
+            List<AclFile> files,
+
+            @Doc("the ETag without its quotes, for If-Match")
+            String version,
+
             @Doc(
-                            "whether clients are refused unless they have a role or rules of their own, because no node-wide rule is left")
-                    boolean refusesWithoutRules) {}
+                    "whether clients are refused unless they have a role or rules of their own, because no node-wide rule is left")
+            boolean refusesWithoutRules) {}
 
     /** An element of {@link Acl#files}. */
     public record AclFile(
             String path,
-            @Doc("the listener whose clients have only these rules; null for access.file") @Nullable String listener,
-            @Doc("the first 1,000 lines, without comments and empty lines") List<AclLine> lines,
+
+            @Doc("the listener whose clients have only these rules; null for access.file") @Nullable
+            String listener,
+
+            @Doc("the first 1,000 lines, without comments and empty lines")
+            List<AclLine> lines,
+
             @Doc("the number of all such lines") int total) {}
 
     /** An element of {@link AclFile#lines}. */
@@ -48,22 +60,40 @@ public final class AclApi {
 
     /** The request of {@link #TEST}. */
     public record AclQuery(
-            @Doc("the topic, or the filter of a subscription") String topic,
-            @Doc("the operation") @OneOf({"publish", "subscribe"}) @Default("publish") String action,
+            @Doc("the topic, or the filter of a subscription")
+            String topic,
+
+            @Doc("the operation") @OneOf({"publish", "subscribe"}) @Default("publish")
+            String action,
+
             @Doc("the client id") @Nullable String clientId,
-            @Doc("the authenticated user; anonymous by default") @Nullable String user,
+
+            @Doc("the authenticated user; anonymous by default") @Nullable
+            String user,
+
             @Doc("the IP address") @Nullable String address,
+
             @Doc("the listener, if it has its own access-file; by default the node-wide ACL is tested") @Nullable
-                    String listener,
-            @Doc("the QoS") @Range(min = 0, max = 2) @Default("0") int qos,
+            String listener,
+
+            @Doc("the QoS") @Range(min = 0, max = 2) @Default("0")
+            int qos,
+
             @Doc("the RETAIN flag") @Default("false") boolean retain) {}
 
     /** The response of {@link #TEST}. */
     public record AclDecision(
             boolean allowed,
-            @Doc("the deciding rule and its location, or the empty string") String rule,
-            @Doc("the ban that would refuse the client") @Nullable String ban,
-            @Doc("the listeners whose own access-file decides the opposite") List<String> oppositeOn,
+
+            @Doc("the deciding rule and its location, or the empty string")
+            String rule,
+
+            @Doc("the ban that would refuse the client") @Nullable
+            String ban,
+
+            @Doc("the listeners whose own access-file decides the opposite")
+            List<String> oppositeOn,
+
             @Doc("the configured keys whose per-client rules were not evaluated, and may change the result")
-                    List<String> notEvaluated) {}
+            List<String> notEvaluated) {}
 }

@@ -41,8 +41,12 @@ public final class BansApi {
 
     /** An element of {@link BanList#bans}. */
     public record Ban(
-            @OneOf({"client", "user", "address", "certificate"}) String type,
-            @Doc("the client id, user name, address, network or SHA-256 fingerprint") String value,
+            @OneOf({"client", "user", "address", "certificate"})
+            String type,
+
+            @Doc("the client id, user name, address, network or SHA-256 fingerprint")
+            String value,
+
             String reason,
             @Doc("who has added it") String by,
             Instant at,
@@ -51,18 +55,26 @@ public final class BansApi {
     /** The request of {@link #ADD}. */
     @Body
     public record BanRequest(
-            @OneOf({"client", "user", "address", "certificate"}) String type,
+            @OneOf({"client", "user", "address", "certificate"})
+            String type,
+
             String value,
             @MaxLength(500) @Default("") String reason,
+
             @Doc("the duration; permanent if omitted or 0") @Range(min = 0, max = SECONDS_MAX) @Default("0")
-                    long seconds,
-            @Doc("if true, replace an existing ban even if that shortens it") @Default("false") boolean replace) {}
+            long seconds,
+
+            @Doc("if true, replace an existing ban even if that shortens it") @Default("false")
+            boolean replace) {}
 
     /** The response of {@link #ADD}. */
     public record BanAdded(Ban ban, @JsonUnwrapped ChangeStatus status) {}
 
     /** The request of {@link #LIFT}. */
     public record BanKey(
-            @Doc("what is banned") @OneOf({"client", "user", "address", "certificate"}) String type,
-            @Doc("the client id, user name, address, network or SHA-256 fingerprint") String value) {}
+            @Doc("what is banned") @OneOf({"client", "user", "address", "certificate"})
+            String type,
+
+            @Doc("the client id, user name, address, network or SHA-256 fingerprint")
+            String value) {}
 }

@@ -34,19 +34,31 @@ public final class BridgesApi {
             @Doc("the address of the remote broker") String remote,
             @Doc("the node that runs the bridge") @Nullable String node,
             boolean connected,
-            @Doc("a description of the bridge's state, in English") String state,
-            @Doc("why a connected bridge is degraded; empty if it is healthy") String problem,
-            @Doc("the number of messages queued for the remote broker") long queued,
-            @Doc("messages in the queue of the client id $bridge/<name>/dead-letters") long deadLetters,
-            @Doc("whether a message was dropped in the last 15 minutes") boolean droppedRecently,
+
+            @Doc("a description of the bridge's state, in English")
+            String state,
+
+            @Doc("why a connected bridge is degraded; empty if it is healthy")
+            String problem,
+
+            @Doc("the number of messages queued for the remote broker")
+            long queued,
+
+            @Doc("messages in the queue of the client id $bridge/<name>/dead-letters")
+            long deadLetters,
+
+            @Doc("whether a message was dropped in the last 15 minutes")
+            boolean droppedRecently,
+
             @JsonUnwrapped BridgeCounts counts) {}
 
     /** The message counters of a bridge. */
     public record BridgeCounts(
             long copiedOut,
             long copiedIn,
+
             @Doc("the number of messages that the bridge or its queue has dropped, without dead letters")
-                    long dropped) {
+            long dropped) {
         public BridgeCounts plus(BridgeCounts other) {
             return new BridgeCounts(copiedOut + other.copiedOut, copiedIn + other.copiedIn, dropped + other.dropped);
         }

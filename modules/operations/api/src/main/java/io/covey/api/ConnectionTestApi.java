@@ -11,8 +11,9 @@ public final class ConnectionTestApi {
     /** The request of a connection test. */
     public record TestRequest(
             String name,
+
             @Doc("configuration keys with values to test instead of the effective ones; they are not stored") @Body
-                    Map<String, String> values) {}
+            Map<String, String> values) {}
 
     /** The response of a connection test. */
     public record TestResult(

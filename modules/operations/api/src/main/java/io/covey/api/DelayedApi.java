@@ -43,20 +43,25 @@ public final class DelayedApi {
 
     /** The conditions that select delayed messages. Null matches every message. */
     public record DelayedSelector(
-            @Doc("a Topic Filter for the target topic") @Nullable String filter,
+            @Doc("a Topic Filter for the target topic") @Nullable
+            String filter,
+
             @Doc("the publisher's client id") @Nullable String clientId,
+
             @Doc("a substring of the target topic or of the publisher's client id, in any letter case") @Nullable
-                    String contains) {}
+            String contains) {}
 
     /** The request of {@link #CANCEL_MATCHING}. */
     public record DelayedCancellation(
-            @JsonUnwrapped DelayedSelector selector, @JsonUnwrapped Confirmation confirmation) {}
+            @JsonUnwrapped DelayedSelector selector,
+            @JsonUnwrapped Confirmation confirmation) {}
 
     /** The request of {@link #SHOW}. */
     public record DelayedRead(
             String id,
+
             @Doc("the payload is truncated to this many bytes") @Range(min = 0, max = 268_435_455) @Default("65536")
-                    int payloadBytes) {}
+            int payloadBytes) {}
 
     /** The response of {@link #SHOW}. */
     public record DelayedContent(String id, Instant dueAt, MessageView message) {}
@@ -64,14 +69,21 @@ public final class DelayedApi {
     /** The request of {@link #LIST}. */
     public record DelayedSearch(
             @JsonUnwrapped DelayedSelector selector,
-            @Doc("the maximum number of results") @Range(min = 1, max = 1_000) @Default("100") int limit,
-            @Doc("the pagination cursor: `next` from the previous page") @Nullable String after) {}
+
+            @Doc("the maximum number of results") @Range(min = 1, max = 1_000) @Default("100")
+            int limit,
+
+            @Doc("the pagination cursor: `next` from the previous page") @Nullable
+            String after) {}
 
     /** The response of {@link #LIST}. */
     public record DelayedList(
             List<DelayedEntry> messages,
             long total,
-            @Doc("the cursor to pass as `after` for the next page; null on the last page") @Nullable String next,
+
+            @Doc("the cursor to pass as `after` for the next page; null on the last page") @Nullable
+            String next,
+
             Missing missing) {}
 
     /** An element of {@link DelayedList#messages}. */
@@ -86,7 +98,8 @@ public final class DelayedApi {
             Instant dueAt) {}
 
     /** The request of {@link #CANCEL}. */
-    public record SingleCancellation(String id, @JsonUnwrapped Confirmation confirmation) {}
+    public record SingleCancellation(
+            String id, @JsonUnwrapped Confirmation confirmation) {}
 
     /** The response of {@link #CANCEL_MATCHING}. */
     public record Cancellation(long cancelled, Missing missing, Effect effect) {}

@@ -11,8 +11,12 @@ import org.jspecify.annotations.Nullable;
 @JsonTypeName("Error")
 public record ErrorResponse(
         @Doc("the error message, in English") String error,
-        @Doc("the client id, if a request for one session has failed") @OmitIfNull @Nullable String clientId,
-        @Doc("the nodes that rejected the change, with their errors") @OmitIfNull @Nullable List<NodeError> failed) {
+
+        @Doc("the client id, if a request for one session has failed") @OmitIfNull @Nullable
+        String clientId,
+
+        @Doc("the nodes that rejected the change, with their errors") @OmitIfNull @Nullable
+        List<NodeError> failed) {
     public static ErrorResponse of(String error) {
         return new ErrorResponse(error, null, null);
     }

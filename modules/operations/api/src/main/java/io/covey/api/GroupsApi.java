@@ -57,7 +57,10 @@ public final class GroupsApi {
     /** The response of {@link #LIST}. */
     public record DeclaredGroupList(
             List<DeclaredGroupView> groups,
-            @Doc("the names of this node's configured groups that the cluster has not stored yet") List<String> pending,
+
+            @Doc("the names of this node's configured groups that the cluster has not stored yet")
+            List<String> pending,
+
             Missing missing) {}
 
     /** An element of {@link DeclaredGroupList#groups}. */
@@ -65,25 +68,36 @@ public final class GroupsApi {
             String name,
             @Doc("what members subscribe to") String subscription,
             @Doc("the tenant of the members") @Nullable String tenant,
+
             @Doc("false if this node's configuration lacks the group, which still collects messages")
-                    boolean configured,
+            boolean configured,
+
             GroupSettings settings,
             int members,
             int connected,
             @Doc("the messages that wait for a member") long queued,
             @Doc("their size") long queuedBytes,
-            @Doc("the messages that members have and have not acknowledged") long leased,
+
+            @Doc("the messages that members have and have not acknowledged")
+            long leased,
+
             @Doc("the age of the oldest waiting message") long lagSeconds,
             long deadLetters,
+
             @Doc("whether the dead letters are at their limit, so that failed messages stay in the group")
-                    boolean deadLettersFull) {}
+            boolean deadLettersFull) {}
 
     /** The stored settings of a group. */
     public record GroupSettings(
-            @OneOf({"round-robin", "sticky", "hash-client-id", "hash-topic"}) String strategy,
+            @OneOf({"round-robin", "sticky", "hash-client-id", "hash-topic"})
+            String strategy,
+
             @Doc("0: mqtt.queue.messages") int maxMessages,
             @Doc("0: mqtt.queue.bytes") long maxBytes,
-            @OneOf({"default", "drop-newest", "drop-oldest", "refuse"}) String overflow,
+
+            @OneOf({"default", "drop-newest", "drop-oldest", "refuse"})
+            String overflow,
+
             @Doc("0: no limit") long maxAgeSeconds,
             @JsonUnwrapped GroupRetries retries) {}
 
@@ -97,27 +111,37 @@ public final class GroupsApi {
     /** The request of {@link #DECLARE}. */
     public record DeclareRequest(
             String name,
+
             @Doc("the keys below groups.NAME and their values, such as filter: jobs/# and max-age: 7d") @Body
-                    Map<String, String> values) {}
+            Map<String, String> values) {}
 
     /** The response of {@link #DECLARE}. */
     public record GroupDeclared(
-            @Doc("what members subscribe to") String subscription, @JsonUnwrapped ChangeStatus status) {}
+            @Doc("what members subscribe to") String subscription,
+            @JsonUnwrapped ChangeStatus status) {}
 
     /** The request of {@link #DELETE}. */
     public record GroupDeletion(
             String name,
+
             @Doc(
-                            "deletes all messages and dead letters; with confirm, it allows only more messages than in the dry run")
-                    @Default("false")
-                    boolean force,
+                    "deletes all messages and dead letters; with confirm, it allows only more messages than in the dry run")
+            @Default("false")
+            boolean force,
+
             @JsonUnwrapped Confirmation confirmation) {}
 
     /** The response of {@link #DELETE}. */
     public record GroupDeleted(
             @Doc("the messages that the group had") long messages,
-            @Doc("the members that keep the group and its messages until they leave") int members,
+
+            @Doc("the members that keep the group and its messages until they leave")
+            int members,
+
             @Doc("the deleted dead letters") long deadLetters,
-            @Doc("these nodes declare the group again if their files have it") Missing missing,
+
+            @Doc("these nodes declare the group again if their files have it")
+            Missing missing,
+
             Effect effect) {}
 }

@@ -61,55 +61,77 @@ public final class MessagesApi {
     @Body
     public record PublishRequest(
             @JsonUnwrapped MessageInput message,
-            @Range(min = 0, max = 4_294_967_295L) @Default("0") long expirySeconds) {}
+
+            @Range(min = 0, max = 4_294_967_295L) @Default("0")
+            long expirySeconds) {}
 
     /** A message in a request. */
     public record MessageInput(
             String topic,
+
             @Doc("a string, or any other JSON value, which is published as it is written") @AnyJson @Default("")
-                    String payload,
+            String payload,
+
             @OneOf({"text", "base64"}) @Default("text") String encoding,
             @Range(min = 0, max = 2) @Default("1") int qos,
             @Default("false") boolean retain,
-            @Doc("the message's MQTT 5 properties") @OmitIfNull @Nullable MessageProperties properties) {}
+
+            @Doc("the message's MQTT 5 properties") @OmitIfNull @Nullable
+            MessageProperties properties) {}
 
     /** The response of {@link #PUBLISH}. */
     public record PublishResult(
-            @Doc("the reason code of PUBACK: success, or no_matching_subscribers") String reason,
+            @Doc("the reason code of PUBACK: success, or no_matching_subscribers")
+            String reason,
+
             @Doc("whether any subscription or sink matches; null for a duplicate, and at QoS 0") @Nullable
-                    Boolean receivers,
+            Boolean receivers,
+
             @Doc("the User Property message-id, which Covey adds to a message that gets delivery receipts")
-                    @OmitIfNull
-                    @Nullable
-                    String id,
+            @OmitIfNull
+            @Nullable
+            String id,
+
             @Doc("true if an earlier request had the same topic and id; receivers get the message once")
-                    @OmitIfNull
-                    @Nullable
-                    Boolean duplicate) {}
+            @OmitIfNull
+            @Nullable
+            Boolean duplicate) {}
 
     /** The request of {@link #PUBLISH_AND_WAIT}. */
     @Body
     public record WaitRequest(
             @JsonUnwrapped MessageInput message,
+
             @Doc("for the response of an MQTT 3 client, name its topic in properties.responseTopic")
-                    @OneOf({"ack", "response"})
-                    @Default("ack")
-                    String until,
+            @OneOf({"ack", "response"})
+            @Default("ack")
+            String until,
+
             @Range(min = 1, max = 3_600) @Default("30") int timeoutSeconds,
+
             @Doc("the receiver whose outcome or response counts; needed if the topic has several") @OmitIfNull @Nullable
-                    String clientId) {}
+            String clientId) {}
 
     /** The response of {@link #PUBLISH_AND_WAIT}. */
     public record WaitResult(
-            @Doc("the message's id, as in delivery receipts") String id,
-            @OneOf({"acknowledged", "responded", "rejected", "dropped", "unknown"}) String outcome,
-            @Doc("why the message was dropped, or why the outcome is unknown") @Nullable String reason,
-            @Doc("the receiver or the client that has responded, if it is known") @Nullable String clientId,
+            @Doc("the message's id, as in delivery receipts")
+            String id,
+
+            @OneOf({"acknowledged", "responded", "rejected", "dropped", "unknown"})
+            String outcome,
+
+            @Doc("why the message was dropped, or why the outcome is unknown") @Nullable
+            String reason,
+
+            @Doc("the receiver or the client that has responded, if it is known") @Nullable
+            String clientId,
+
             @OmitIfNull @Nullable MessageView response,
+
             @Doc("true if an earlier request had the same topic and id; receivers get the message once")
-                    @OmitIfNull
-                    @Nullable
-                    Boolean duplicate) {}
+            @OmitIfNull
+            @Nullable
+            Boolean duplicate) {}
 
     /** The request of {@link #PUBLISH_BATCH}. */
     @Body
@@ -117,43 +139,66 @@ public final class MessagesApi {
 
     /** The response of {@link #PUBLISH_BATCH}. */
     public record BatchResult(
-            @Doc("the number of messages that the broker has accepted") long accepted,
-            @Doc("one per message, in the order of the request") List<BatchItem> results) {}
+            @Doc("the number of messages that the broker has accepted")
+            long accepted,
+
+            @Doc("one per message, in the order of the request")
+            List<BatchItem> results) {}
 
     /** An element of {@link BatchResult#results}. */
     public record BatchItem(
             @Doc("the reason code of PUBACK, or unknown if the message may or may not have been published")
-                    String reason,
-            @Doc("why the message was not accepted") @OmitIfNull @Nullable String error,
+            String reason,
+
+            @Doc("why the message was not accepted") @OmitIfNull @Nullable
+            String error,
+
             @Doc("the User Property message-id, which Covey adds to a message that gets delivery receipts")
-                    @OmitIfNull
-                    @Nullable
-                    String id,
+            @OmitIfNull
+            @Nullable
+            String id,
+
             @Doc("true if an earlier request had the same topic and id; receivers get the message once")
-                    @OmitIfNull
-                    @Nullable
-                    Boolean duplicate) {}
+            @OmitIfNull
+            @Nullable
+            Boolean duplicate) {}
 
     /** The request of {@link #SUBSCRIBE}. */
     public record SubscribeQuery(
             @Doc(
-                            "a Topic Filter; for a Shared Subscription, the stream has copies of the new messages, and the group keeps its own")
-                    String filter,
-            @Doc("the duration of the stream in seconds") @Range(min = 1, max = 3_600) @Default("3600") int seconds,
-            @Range(min = 0, max = 1_048_576) @Default("65536") int payloadBytes) {}
+                    "a Topic Filter; for a Shared Subscription, the stream has copies of the new messages, and the group keeps its own")
+            String filter,
+
+            @Doc("the duration of the stream in seconds") @Range(min = 1, max = 3_600) @Default("3600")
+            int seconds,
+
+            @Range(min = 0, max = 1_048_576) @Default("65536")
+            int payloadBytes) {}
 
     /** A message in a response. */
     @JsonTypeName("Message")
     public record MessageView(
             @Doc("the Topic Name") String topic,
-            @Doc("the payload, possibly truncated") @PayloadData String payload,
-            @Doc("text for a UTF-8 payload, or base64 for a binary payload") @OneOf({"text", "base64"}) String encoding,
-            @Doc("the size of the complete payload in bytes") long bytes,
-            @Doc("whether the payload is cut at payloadBytes") boolean truncated,
+
+            @Doc("the payload, possibly truncated") @PayloadData
+            String payload,
+
+            @Doc("text for a UTF-8 payload, or base64 for a binary payload") @OneOf({"text", "base64"})
+            String encoding,
+
+            @Doc("the size of the complete payload in bytes")
+            long bytes,
+
+            @Doc("whether the payload is cut at payloadBytes")
+            boolean truncated,
+
             @Doc("0, 1 or 2") @Range(min = 0, max = 2) int qos,
             @Doc("the RETAIN flag") boolean retain,
             @Doc("the publish time (RFC 3339)") @Nullable Instant publishedAt,
-            @Doc("the expiry time; null if the message never expires (RFC 3339)") @Nullable Instant expiresAt,
+
+            @Doc("the expiry time; null if the message never expires (RFC 3339)") @Nullable
+            Instant expiresAt,
+
             @Doc("the message's MQTT 5 properties") MessageProperties properties,
             @PayloadData @OmitIfNull @Nullable SparkplugView sparkplug,
             @PayloadData @OmitIfNull @Nullable DecodedPayload decoded) {
@@ -179,14 +224,20 @@ public final class MessagesApi {
     @Doc("present if a configured schema has the topic, and the payload is not truncated")
     public record DecodedPayload(
             @Doc("the schema's name") String schema,
-            @Doc("the payload as text or JSON text; null if it is malformed") @Nullable String text,
+
+            @Doc("the payload as text or JSON text; null if it is malformed") @Nullable
+            String text,
+
             @OmitIfNull @Nullable String error) {}
 
     /** The value of {@link MessageInput#properties}. */
     public record MessageProperties(
             @OmitIfNull @Nullable String contentType,
             @OmitIfNull @Nullable String responseTopic,
-            @Doc("base64") @PayloadData @OmitIfNull @Nullable String correlationData,
+
+            @Doc("base64") @PayloadData @OmitIfNull @Nullable
+            String correlationData,
+
             @PayloadData @OmitIfNull @Nullable List<NamedValue> userProperties) {}
 
     /** An MQTT 5 User Property. */
@@ -195,7 +246,8 @@ public final class MessagesApi {
     /** The value of {@link MessageView#sparkplug}. */
     @Doc("the decoded payload; present for a valid Sparkplug B message that is not truncated")
     @JsonTypeName("SparkplugPayload")
-    public record SparkplugView(@Nullable String timestamp, @Nullable Long seq, List<SparkplugMetric> metrics) {}
+    public record SparkplugView(
+            @Nullable String timestamp, @Nullable Long seq, List<SparkplugMetric> metrics) {}
 
     /** An element of {@link SparkplugView#metrics}. */
     public record SparkplugMetric(
@@ -203,10 +255,11 @@ public final class MessagesApi {
             @Nullable Long alias,
             @Nullable String timestamp,
             String type,
+
             @Doc("Base64 for bytes and arrays, a string for an integer beyond 2^53, columns and rows for a"
-                            + " DataSet, metrics for a Template")
-                    @Nullable
-                    Object value) {}
+                    + " DataSet, metrics for a Template")
+            @Nullable
+            Object value) {}
 
     /** The event {@code lost} of {@link #SUBSCRIBE}: the client has read too slowly. */
     public record LostMessages(int messages) {}

@@ -11,13 +11,16 @@ import org.jspecify.annotations.Nullable;
 @Doc("the parts of the cluster that are missing from this response; empty and 0 if it is " + "complete")
 public record Missing(
         @Doc("the nodes that did not respond; for changes of settings or users, a reload and live topics, also "
-                        + "the nodes that are down")
-                List<String> nodes,
-        @Doc("the number of partitions that did not respond") int partitions,
+                + "the nodes that are down")
+        List<String> nodes,
+
+        @Doc("the number of partitions that did not respond")
+        int partitions,
+
         @Doc("the numbers of those partitions; absent if there are none, or if they are not known")
-                @OmitIfNull
-                @Nullable
-                List<Integer> partitionIds) {
+        @OmitIfNull
+        @Nullable
+        List<Integer> partitionIds) {
 
     public static final Missing NONE = ofNodes(List.of());
 

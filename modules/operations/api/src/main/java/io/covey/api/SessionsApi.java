@@ -73,50 +73,76 @@ public final class SessionsApi {
 
     /** The request of {@link #CREATE}. */
     public record SessionCreation(
-            @Doc("the client id, percent-encoded: a/b is a%2Fb") String clientId, @Body SessionTemplate session) {}
+            @Doc("the client id, percent-encoded: a/b is a%2Fb")
+            String clientId,
+
+            @Body SessionTemplate session) {}
 
     /** What a session is created with. */
     public record SessionTemplate(
-            @Doc("Topic Filters, in which ${clientid} is replaced") @OmitIfNull @Nullable List<String> subscriptions,
+            @Doc("Topic Filters, in which ${clientid} is replaced") @OmitIfNull @Nullable
+            List<String> subscriptions,
+
             @Doc("the QoS of the subscriptions; 1 by default") @Range(min = 1, max = 2) @OmitIfNull @Nullable
-                    Integer qos,
+            Integer qos,
+
             @Doc("the Session Expiry Interval, counted from now; mqtt.session.expiry.max by default")
-                    @Range(min = 1, max = 0xFFFF_FFFFL)
-                    @OmitIfNull
-                    @Nullable
-                    Long expirySeconds,
-            @Doc("the only user who may open the session; ${clientid} is replaced") @OmitIfNull @Nullable String user,
-            @Doc("the tenant of the client") @OmitIfNull @Nullable String tenant) {}
+            @Range(min = 1, max = 0xFFFF_FFFFL)
+            @OmitIfNull
+            @Nullable
+            Long expirySeconds,
+
+            @Doc("the only user who may open the session; ${clientid} is replaced") @OmitIfNull @Nullable
+            String user,
+
+            @Doc("the tenant of the client") @OmitIfNull @Nullable
+            String tenant) {}
 
     /** The response of {@link #CREATE}. */
     public record SessionCreated(
-            @Doc("the client id, with the prefix of its tenant") String clientId,
-            @Doc("false if the session already existed with these subscriptions") boolean created) {}
+            @Doc("the client id, with the prefix of its tenant")
+            String clientId,
+
+            @Doc("false if the session already existed with these subscriptions")
+            boolean created) {}
 
     /** The request of {@link #IMPORT}. */
     public record SessionImportRequest(
             @Doc("if true, check the file and report what would be created, without checking memory limits")
-                    @Default("false")
-                    boolean dryRun,
+            @Default("false")
+            boolean dryRun,
+
             @Body SessionImport body) {}
 
     /** The value of {@link SessionImportRequest#body}. */
     public record SessionImport(
             @Doc("the text of the file: one client id per line, or CSV with the column client_id and optionally"
-                            + " subscriptions, qos, expiry, user and tenant")
-                    String file,
+                    + " subscriptions, qos, expiry, user and tenant")
+            String file,
+
             @Doc("subscriptions for all lines, and the values of empty cells") @OmitIfNull @Nullable
-                    SessionTemplate defaults) {}
+            SessionTemplate defaults) {}
 
     /** The response of {@link #IMPORT}. */
     public record SessionsImported(
-            @Doc("the number of new sessions; they are replicated, and all nodes have their routes") long created,
-            @Doc("the number of lines whose session already existed with their subscriptions") long skipped,
-            @Doc("the number of lines whose session already existed, but lacks a subscription") long differing,
-            @Doc("the number of lines that are invalid or exceed a quota") long rejected,
-            @Doc("the number of sessions that may or may not have been created; retry the request") long unconfirmed,
+            @Doc("the number of new sessions; they are replicated, and all nodes have their routes")
+            long created,
+
+            @Doc("the number of lines whose session already existed with their subscriptions")
+            long skipped,
+
+            @Doc("the number of lines whose session already existed, but lacks a subscription")
+            long differing,
+
+            @Doc("the number of lines that are invalid or exceed a quota")
+            long rejected,
+
+            @Doc("the number of sessions that may or may not have been created; retry the request")
+            long unconfirmed,
+
             @Doc("the lines that created no session, in order; the first 1,000 of each outcome")
-                    List<ImportedLine> lines,
+            List<ImportedLine> lines,
+
             @Doc("the parts of the file that were ignored") List<String> warnings,
             boolean dryRun) {}
 
@@ -124,49 +150,69 @@ public final class SessionsApi {
     public record ImportedLine(
             int line,
             String clientId,
-            @OneOf({"skipped", "differing", "rejected", "unconfirmed"}) String outcome,
+
+            @OneOf({"skipped", "differing", "rejected", "unconfirmed"})
+            String outcome,
+
             String reason) {}
 
     /** The request of {@link #LIST}. */
     public record SessionQuery(
             @Doc("a client id pattern, in which * matches any characters and \\* is an asterisk") @Nullable
-                    String match,
+            String match,
+
             @Doc("the minimum offline time; also named offlineSeconds")
-                    @Alias("offlineSeconds")
-                    @Range(min = 0)
-                    @Nullable
-                    Long absentSeconds,
+            @Alias("offlineSeconds")
+            @Range(min = 0)
+            @Nullable
+            Long absentSeconds,
+
             @Doc("absent is a synonym of offline") @OneOf({"offline", "absent", "queue"}) @Default("absent")
-                    String order,
-            @Doc("the maximum number of results") @Range(min = 1, max = 1_000) @Default("50") int limit) {}
+            String order,
+
+            @Doc("the maximum number of results") @Range(min = 1, max = 1_000) @Default("50")
+            int limit) {}
 
     /** The request of {@link #DELETE_MATCHING}. */
     public record BulkDeletion(
             @Doc("a client id pattern, in which * matches any characters and \\* is an asterisk") @Nullable
-                    String match,
+            String match,
+
             @Doc("the minimum offline time; also named offlineSeconds")
-                    @Alias("offlineSeconds")
-                    @Range(min = 0)
-                    @Nullable
-                    Long absentSeconds,
+            @Alias("offlineSeconds")
+            @Range(min = 0)
+            @Nullable
+            Long absentSeconds,
+
             @JsonUnwrapped Confirmation confirmation,
+
             @Doc(Confirmation.WITH_NEW_MESSAGES) @OnlyWith(field = "confirm") @Default("false")
-                    boolean withNewMessages) {}
+            boolean withNewMessages) {}
 
     /** The request of {@link #DELETE}. */
     public record SessionDeletion(
-            @Doc("the client id, percent-encoded: a/b is a%2Fb") String clientId,
+            @Doc("the client id, percent-encoded: a/b is a%2Fb")
+            String clientId,
+
             @JsonUnwrapped Confirmation confirmation,
+
             @Doc(Confirmation.WITH_NEW_MESSAGES) @OnlyWith(field = "confirm") @Default("false")
-                    boolean withNewMessages) {}
+            boolean withNewMessages) {}
 
     /** The response of {@link #LIST}. */
     public record SessionList(
-            @Doc("the number of matching sessions; absent after a deletion") @OmitIfNull @Nullable Integer selected,
-            @Doc("the number of deleted sessions; only after a deletion") @OmitIfNull @Nullable Integer ended,
-            @Doc("the number of partitions that did not respond") long partitionsMissing,
+            @Doc("the number of matching sessions; absent after a deletion") @OmitIfNull @Nullable
+            Integer selected,
+
+            @Doc("the number of deleted sessions; only after a deletion") @OmitIfNull @Nullable
+            Integer ended,
+
+            @Doc("the number of partitions that did not respond")
+            long partitionsMissing,
+
             @Doc("the numbers of those partitions; absent if there are none") @OmitIfNull @Nullable
-                    List<Integer> partitionIds,
+            List<Integer> partitionIds,
+
             @Doc("the first matching sessions") List<SessionEntry> sessions,
             @OmitIfNull @Nullable Effect effect) {}
 
@@ -175,43 +221,68 @@ public final class SessionsApi {
             String clientId,
             boolean connected,
             @Nullable Instant disconnectedAt,
-            @Doc("the Session Expiry Interval; null if the session never expires") @Nullable Long expirySeconds,
+
+            @Doc("the Session Expiry Interval; null if the session never expires") @Nullable
+            Long expirySeconds,
+
             @Doc("the number of subscriptions") long subscriptions,
-            @Doc("the number of QoS 1 and 2 messages that the client has not acknowledged yet") long queueMessages,
+
+            @Doc("the number of QoS 1 and 2 messages that the client has not acknowledged yet")
+            long queueMessages,
+
             @Doc("the size of the queued messages in bytes") long queueBytes,
-            @Doc("the number of messages dropped because the queue reached a limit") long dropped) {}
+
+            @Doc("the number of messages dropped because the queue reached a limit")
+            long dropped) {}
 
     /** The response of {@link #SHOW}. */
     @JsonTypeName("Session")
     public record SessionView(
             String clientId,
             boolean connected,
-            @Doc("whether the session was created in advance and has never had a connection") boolean prepared,
+
+            @Doc("whether the session was created in advance and has never had a connection")
+            boolean prepared,
+
             @Doc(BOUND_TO) @Nullable String boundTo,
             Sending sending,
             @Doc("increases with each connection") long epoch,
-            @Doc("where the client is connected; null if it is offline") @Nullable SessionOwner owner,
-            @Doc("the Session Expiry Interval; null if the session never expires") @Nullable Long expirySeconds,
+
+            @Doc("where the client is connected; null if it is offline") @Nullable
+            SessionOwner owner,
+
+            @Doc("the Session Expiry Interval; null if the session never expires") @Nullable
+            Long expirySeconds,
+
             boolean neverExpires,
             @Nullable Instant disconnectedAt,
             List<SubscriptionView> subscriptions,
             QueueStatus queue,
-            @Doc("the number of QoS 2 messages from the client that await its PUBREL") long receivedUnreleased,
+
+            @Doc("the number of QoS 2 messages from the client that await its PUBREL")
+            long receivedUnreleased,
+
             @Doc("dropped messages by reason") Map<String, Long> drops,
             @Nullable ConnectionView connection) {}
 
     /** The value of {@link SessionView#sending}. */
     public record Sending(
-            @Doc("the delivery state, such as queue_empty, window_full or not_connected") String state,
-            @Doc("a description of the delivery state, in English") String reason) {}
+            @Doc("the delivery state, such as queue_empty, window_full or not_connected")
+            String state,
+
+            @Doc("a description of the delivery state, in English")
+            String reason) {}
 
     /** The value of {@link SessionView#owner}. */
-    public record SessionOwner(@Doc("the node's id, as in GET /api/v1/nodes") String node, long shard) {}
+    public record SessionOwner(
+            @Doc("the node's id, as in GET /api/v1/nodes") String node, long shard) {}
 
     /** An element of {@link SessionView#subscriptions}. */
     @JsonTypeName("Subscription")
     public record SubscriptionView(
-            @Doc("the Topic Filter, with $share/name/ for a Shared Subscription") String filter,
+            @Doc("the Topic Filter, with $share/name/ for a Shared Subscription")
+            String filter,
+
             @Range(min = 0, max = 2) int qos,
             boolean noLocal,
             boolean retainAsPublished,
@@ -224,9 +295,12 @@ public final class SessionsApi {
             long bytes,
             @Nullable Double oldestAgeSeconds,
             @Doc("the number of messages not sent yet") long waiting,
-            @Doc("the number of messages sent but not acknowledged") long inFlight,
+
+            @Doc("the number of messages sent but not acknowledged")
+            long inFlight,
+
             @Doc("the number of messages that wait until the ACL allows their topics, if any") @OmitIfNull @Nullable
-                    Long withheld) {}
+            Long withheld) {}
 
     /** The value of {@link SessionView#connection}. */
     @Doc("the network connection; null if the client is offline")
@@ -236,12 +310,21 @@ public final class SessionsApi {
             String listener,
             String remoteAddress,
             @Nullable Instant connectedAt,
-            @Doc("when a message was last sent to the client") @Nullable Instant lastSentAt,
-            @Doc("whether, how often and when last the session was stuck; see mqtt.session.stuck-after") Stuck stuck,
+
+            @Doc("when a message was last sent to the client") @Nullable
+            Instant lastSentAt,
+
+            @Doc("whether, how often and when last the session was stuck; see mqtt.session.stuck-after")
+            Stuck stuck,
+
             long keepAliveSeconds,
             long receiveMaximum,
-            @Doc("the number of the client's publishes that are not stored yet") long publishesPending,
-            @Doc("false while the client does not read its output") boolean writable) {}
+
+            @Doc("the number of the client's publishes that are not stored yet")
+            long publishesPending,
+
+            @Doc("false while the client does not read its output")
+            boolean writable) {}
 
     /** The value of {@link ConnectionView#stuck}. */
     public record Stuck(boolean now, long times, @Nullable Instant lastAt) {}

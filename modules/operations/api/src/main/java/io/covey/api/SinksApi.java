@@ -77,36 +77,59 @@ public final class SinksApi {
             @JsonUnwrapped SinkQueue backlog,
             String type,
             @Doc("the Topic Filters") List<String> topics,
-            @Doc("the rule, or empty if the sink has only topics") String sql,
-            @OneOf({"connecting", "running", "retrying", "paused", "partly_paused", "full", "disabled"}) String state,
+
+            @Doc("the rule, or empty if the sink has only topics")
+            String sql,
+
+            @OneOf({"connecting", "running", "retrying", "paused", "partly_paused", "full", "disabled"})
+            String state,
+
             boolean enabled,
-            @Doc("whether every node that responded has paused the sink") boolean paused,
+
+            @Doc("whether every node that responded has paused the sink")
+            boolean paused,
+
             @Doc("whether the sink accepts no new rows") boolean full,
-            @Doc("why a worker cannot deliver now, or empty") @PayloadData(PayloadData.HIDDEN) String problem,
+
+            @Doc("why a worker cannot deliver now, or empty") @PayloadData(PayloadData.HIDDEN)
+            String problem,
+
             @JsonUnwrapped SinkCounts counts,
             Map<String, Long> failedByReason,
+
             @Doc("the nodes that lack this sink, so that it misses the messages published there")
-                    List<String> notConfiguredOn,
-            @Doc("whether the dead letters exceed dead-letter-bytes") boolean deadLettersFull,
-            @Doc("placeholders that never have a value, and Topic Filters that never match") List<String> warnings) {}
+            List<String> notConfiguredOn,
+
+            @Doc("whether the dead letters exceed dead-letter-bytes")
+            boolean deadLettersFull,
+
+            @Doc("placeholders that never have a value, and Topic Filters that never match")
+            List<String> warnings) {}
 
     /** An element of {@link SinkDetails#blocked}. */
     public record BlockedRow(
-            @Doc("identifies the row in a request to skip it") String row,
+            @Doc("identifies the row in a request to skip it")
+            String row,
+
             int attempts,
             @JsonUnwrapped DeadLetterView failure) {}
 
     /** The request of {@link #SKIP}. */
-    public record SkipRequest(String name, @Doc("the id of a blocked row") String row) {}
+    public record SkipRequest(
+            String name, @Doc("the id of a blocked row") String row) {}
 
     /** The response of {@link #SKIP}. */
-    public record Skipping(@Doc("the node whose worker moves the row") String node) {}
+    public record Skipping(
+            @Doc("the node whose worker moves the row") String node) {}
 
     /** The backlog of a sink. */
     public record SinkQueue(
             String name,
             @Doc("rows that are not delivered yet") long queued,
-            @Doc("the size of the queued rows and the dead letters") long bytes,
+
+            @Doc("the size of the queued rows and the dead letters")
+            long bytes,
+
             @Doc("the age of the oldest queued row") double lagSeconds,
             long deadLetters) {}
 
@@ -116,13 +139,22 @@ public final class SinksApi {
             @Doc("messages whose topic the sink selects") long matched,
             @Doc("messages on which the rule failed") long failed,
             @Doc("rows that the rule produced") long rows,
-            @Doc("messages that had rows while the sink was full") long overLimit,
+
+            @Doc("messages that had rows while the sink was full")
+            long overLimit,
+
             @Doc("rows that the target accepted") long delivered,
             @Doc("writes that failed temporarily") long retried,
             @Doc("rows moved to the dead-letter queue") long deadLettered,
-            @Doc("messages for which the rule had no output") long filtered,
-            @Doc("rows and failed messages whose publish was rejected") long rejected,
-            @Doc("rows and failed messages dropped above a limit") long dropped) {
+
+            @Doc("messages for which the rule had no output")
+            long filtered,
+
+            @Doc("rows and failed messages whose publish was rejected")
+            long rejected,
+
+            @Doc("rows and failed messages dropped above a limit")
+            long dropped) {
         public SinkCounts plus(SinkCounts other) {
             return new SinkCounts(
                     workers + other.workers,
@@ -147,7 +179,10 @@ public final class SinksApi {
             @JsonUnwrapped SinkSummary summary,
             List<SinkNode> nodes,
             @Nullable RuleError lastRuleFailure,
-            @Doc("the rows that keep failing at the head of their queues") List<BlockedRow> blocked,
+
+            @Doc("the rows that keep failing at the head of their queues")
+            List<BlockedRow> blocked,
+
             Missing missing) {}
 
     /** An element of {@link SinkDetails#nodes}. */
@@ -162,7 +197,10 @@ public final class SinksApi {
             @Doc("the time of the message (RFC 3339)") Instant at,
             String clientId,
             String topic,
-            @Doc("the first 1,024 bytes, decoded as UTF-8") @PayloadData String payload,
+
+            @Doc("the first 1,024 bytes, decoded as UTF-8") @PayloadData
+            String payload,
+
             @PayloadData(PayloadData.HIDDEN) String error) {}
 
     /** The request of {@link #TEST_RULE}. */
@@ -170,20 +208,30 @@ public final class SinksApi {
     public record RuleTrial(
             @Doc("the SELECT or FOREACH statement") String sql,
             @JsonUnwrapped MessageInput message,
-            @Doc("the publisher's client id") @Default("test") String clientId,
+
+            @Doc("the publisher's client id") @Default("test")
+            String clientId,
+
             @Doc("the publisher's user name") @Default("") String user,
+
             @Doc("the publisher's attributes, for the column client_attrs") @Default("{}")
-                    Map<String, String> attributes) {}
+            Map<String, String> attributes) {}
 
     /** The response of {@link #TEST_RULE}. */
     public record RuleOutcome(
             @Doc("no_output: a condition is false; failed: the rule failed on this message; invalid: the "
-                            + "rule cannot be loaded")
-                    @OneOf({"output", "no_output", "topic_mismatch", "failed", "invalid"})
-                    String result,
+                    + "rule cannot be loaded")
+            @OneOf({"output", "no_output", "topic_mismatch", "failed", "invalid"})
+            String result,
+
             @Doc("the JSON text of each output row") List<String> rows,
-            @Doc("the error, if the result is failed or invalid") @OmitIfNull @Nullable String message,
-            @Doc("the metric label of a failure") @OmitIfNull @Nullable String reason,
+
+            @Doc("the error, if the result is failed or invalid") @OmitIfNull @Nullable
+            String message,
+
+            @Doc("the metric label of a failure") @OmitIfNull @Nullable
+            String reason,
+
             @OmitIfNull @Nullable Integer line,
             @OmitIfNull @Nullable Integer column) {}
 }

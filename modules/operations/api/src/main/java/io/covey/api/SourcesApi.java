@@ -64,7 +64,10 @@ public final class SourcesApi {
     /** The response of {@link #LIST}. */
     public record SourceList(
             List<SourceSummary> sources,
-            @Doc("the dead letters that removed sources have left") List<RemovedSource> removed,
+
+            @Doc("the dead letters that removed sources have left")
+            List<RemovedSource> removed,
+
             Missing missing) {}
 
     /** An element of {@link SourceList#removed}. */
@@ -77,31 +80,60 @@ public final class SourcesApi {
             String name,
             @OneOf("kafka") String type,
             @Doc("the Kafka topics") List<String> topics,
-            @Doc("the rule, or empty if the source has only topics") String sql,
+
+            @Doc("the rule, or empty if the source has only topics")
+            String sql,
+
             @Doc("the consumer group") String group,
+
             @OneOf({"connecting", "running", "waiting", "retrying", "stopped", "paused", "partly_paused", "disabled"})
-                    String state,
+            String state,
+
             boolean enabled,
-            @Doc("whether every node that responded has paused the source") boolean paused,
-            @Doc("why a node cannot read or publish now, or empty") @PayloadData(PayloadData.HIDDEN) String problem,
-            @Doc("offsets that are not committed yet; null until a node has measured them") @Nullable Long lag,
-            @Doc("the age of the oldest record that is fetched and not yet published") double lagSeconds,
+
+            @Doc("whether every node that responded has paused the source")
+            boolean paused,
+
+            @Doc("why a node cannot read or publish now, or empty") @PayloadData(PayloadData.HIDDEN)
+            String problem,
+
+            @Doc("offsets that are not committed yet; null until a node has measured them") @Nullable
+            Long lag,
+
+            @Doc("the age of the oldest record that is fetched and not yet published")
+            double lagSeconds,
+
             long deadLetters,
-            @Doc("whether the dead letters exceed dead-letter-bytes") boolean deadLettersFull,
+
+            @Doc("whether the dead letters exceed dead-letter-bytes")
+            boolean deadLettersFull,
+
             @JsonUnwrapped SourceCounts counts,
-            @Doc("the nodes that lack this source, and so read none of its partitions") List<String> notConfiguredOn) {}
+
+            @Doc("the nodes that lack this source, and so read none of its partitions")
+            List<String> notConfiguredOn) {}
 
     /** The counters of a source, on one node or on all. */
     public record SourceCounts(
-            @Doc("records read, including those read again after a failure") long received,
+            @Doc("records read, including those read again after a failure")
+            long received,
+
             @Doc("messages published") long published,
-            @Doc("published messages that no subscription or sink took") long unmatched,
+
+            @Doc("published messages that no subscription or sink took")
+            long unmatched,
+
             @Doc("records without a message, by reason: filtered, expired, tombstone or loop")
-                    Map<String, Long> skipped,
+            Map<String, Long> skipped,
+
             @Doc("attempts that failed temporarily") long retried,
             @Doc("records moved to the dead-letter queue") long deadLettered,
-            @Doc("failed records dropped above dead-letter-bytes") long dropped,
-            @Doc("offsets that Kafka deleted before they were read") long lost) {
+
+            @Doc("failed records dropped above dead-letter-bytes")
+            long dropped,
+
+            @Doc("offsets that Kafka deleted before they were read")
+            long lost) {
 
         public SourceCounts plus(SourceCounts other) {
             Map<String, Long> reasons = new TreeMap<>(skipped);
@@ -121,9 +153,10 @@ public final class SourcesApi {
     /** The request of {@link #CONTINUE}. */
     public record ContinueRequest(
             String name,
+
             @Doc("the group's offsets, the oldest records, or the current ends")
-                    @OneOf({"committed", "earliest", "latest"})
-                    String from) {}
+            @OneOf({"committed", "earliest", "latest"})
+            String from) {}
 
     /** The response of {@link #CONTINUE}. */
     public record SourceContinued(@Doc("as TOPIC-PARTITION") List<String> partitions) {}
@@ -143,15 +176,24 @@ public final class SourcesApi {
             String node,
             boolean paused,
             @PayloadData(PayloadData.HIDDEN) String problem,
-            @Doc("the partitions that the node reads, as TOPIC-PARTITION") List<String> assigned,
+
+            @Doc("the partitions that the node reads, as TOPIC-PARTITION")
+            List<String> assigned,
+
             @JsonUnwrapped SourceCounts counts) {}
 
     /** An element of {@link SourceDetails#partitions}. */
     public record SourcePartition(
             String topic,
             int partition,
-            @Doc("the node that reads the partition") @Nullable String node,
+
+            @Doc("the node that reads the partition") @Nullable
+            String node,
+
             @Doc("the group's committed offset") @Nullable Long committed,
-            @Doc("the offset after the last readable record") long end,
+
+            @Doc("the offset after the last readable record")
+            long end,
+
             long lag) {}
 }

@@ -62,8 +62,11 @@ public final class TenantsApi {
 
     /** The request of {@link #LIST}. */
     public record TenantQuery(
-            @Doc("only tenants whose name contains this text") @Nullable String contains,
-            @Doc("the maximum number of results") @Range(min = 0, max = 100_000) @Default("100") int limit) {}
+            @Doc("only tenants whose name contains this text") @Nullable
+            String contains,
+
+            @Doc("the maximum number of results") @Range(min = 0, max = 100_000) @Default("100")
+            int limit) {}
 
     /** The request of the routes for one tenant. */
     public record TenantPath(String name) {}
@@ -71,7 +74,10 @@ public final class TenantsApi {
     /** The response of {@link #LIST}. */
     public record TenantList(
             @Doc("whether clients can have a tenant") boolean enabled,
-            @Doc("the tenants that have clients, data or settings") List<TenantView> tenants,
+
+            @Doc("the tenants that have clients, data or settings")
+            List<TenantView> tenants,
+
             @Doc("the number of matches") int total,
             Missing missing) {}
 
@@ -79,60 +85,94 @@ public final class TenantsApi {
     public record TenantView(
             String name,
             boolean suspended,
-            @Doc("what happens above queued-bytes") @OneOf({"reject", "evict"}) String overflow,
+
+            @Doc("what happens above queued-bytes") @OneOf({"reject", "evict"})
+            String overflow,
+
             List<QuotaUsage> quotas,
-            @Doc("the messages that wait for its quota or share") @Default("0") long deferredMessages,
+
+            @Doc("the messages that wait for its quota or share") @Default("0")
+            long deferredMessages,
+
             @Doc("the nearly full queue of which it has more than its fair share") @OmitIfNull @Nullable
-                    String aboveShareOf) {}
+            String aboveShareOf) {}
 
     /** An element of {@link TenantView#quotas}. */
     public record QuotaUsage(
             @OneOf({
-                        "connections",
-                        "sessions",
-                        "subscriptions",
-                        "retained-bytes",
-                        "queued-bytes",
-                        "message-rate",
-                        "byte-rate"
-                    })
-                    String quota,
-            @Doc("in the whole cluster, about a second ago; rates are per second") long used,
+                "connections",
+                "sessions",
+                "subscriptions",
+                "retained-bytes",
+                "queued-bytes",
+                "message-rate",
+                "byte-rate"
+            })
+            String quota,
+
+            @Doc("in the whole cluster, about a second ago; rates are per second")
+            long used,
+
             @Doc("0 if there is no limit") long limit,
-            @Doc("whether the quota is used up, or was enforced in the last seconds") boolean reached) {}
+
+            @Doc("whether the quota is used up, or was enforced in the last seconds")
+            boolean reached) {}
 
     /** The response of {@link #DELETE}. */
     public record TenantDeleted(
-            @Doc("the number of sessions, messages, users and tokens that this request has deleted") int deleted,
+            @Doc("the number of sessions, messages, users and tokens that this request has deleted")
+            int deleted,
+
             @Doc("whether no data is left, and with purge no user; repeat the request until it is true")
-                    boolean complete,
+            boolean complete,
+
             @Doc(
-                            "the backends, groups, bridges and sinks that must still consume its messages; nothing is deleted until they have")
-                    List<String> queues,
-            @Doc("up to 1,000 of its remaining users; listed once its data is deleted") List<String> users,
-            @Doc("the remaining tokens for its topics; listed once its data is deleted") List<String> tokens,
-            @Doc("its groups that remain in the configuration") List<String> groups,
+                    "the backends, groups, bridges and sinks that must still consume its messages; nothing is deleted until they have")
+            List<String> queues,
+
+            @Doc("up to 1,000 of its remaining users; listed once its data is deleted")
+            List<String> users,
+
+            @Doc("the remaining tokens for its topics; listed once its data is deleted")
+            List<String> tokens,
+
+            @Doc("its groups that remain in the configuration")
+            List<String> groups,
+
             Missing missing,
             Effect effect) {}
 
     /** The request of {@link #DELETE}. */
     public record DeletionRequest(
             String name,
-            @Doc("also deletes its users, tokens and groups") @Default("false") boolean purge,
+
+            @Doc("also deletes its users, tokens and groups") @Default("false")
+            boolean purge,
+
             @JsonUnwrapped Confirmation confirmation,
+
             @Doc(Confirmation.WITH_NEW_MESSAGES) @OnlyWith(field = "confirm") @Default("false")
-                    boolean withNewMessages) {}
+            boolean withNewMessages) {}
 
     /** The request of {@link #ADOPT}. */
     public record AdoptionRequest(
             String name,
-            @Doc("the client ids without a tenant; * matches any characters") String clients,
-            @Doc("the next of the previous response") @Nullable String after) {}
+
+            @Doc("the client ids without a tenant; * matches any characters")
+            String clients,
+
+            @Doc("the next of the previous response") @Nullable
+            String after) {}
 
     /** The response of {@link #ADOPT}. */
     public record SessionsAdopted(
             int moved,
-            @Doc("why sessions were not moved, by client id") Map<String, String> failed,
-            @Doc("repeat the request with this as after, until it is null") @Nullable String next,
+
+            @Doc("why sessions were not moved, by client id")
+            Map<String, String> failed,
+
+            @Doc("repeat the request with this as after, until it is null") @Nullable
+            String next,
+
             Missing missing) {}
 }

@@ -45,7 +45,9 @@ public final class TokensApi {
 
     /** The response of {@link #CREATE_LINK}. */
     public record SignInLink(
-            @Doc("the path and query to append to the URL of this node's management port") String path,
+            @Doc("the path and query to append to the URL of this node's management port")
+            String path,
+
             Instant expiresAt) {}
 
     /** The response of {@link #LIST}. */
@@ -54,20 +56,27 @@ public final class TokensApi {
     /** An element of {@link TokenList#tokens}. */
     public record Token(
             String name,
-            @OneOf({"read", "operate", "monitor", "publish"}) String role,
-            @Doc("the Topic Filters of the role publish") @OmitIfNull @Nullable List<String> topics,
+
+            @OneOf({"read", "operate", "monitor", "publish"})
+            String role,
+
+            @Doc("the Topic Filters of the role publish") @OmitIfNull @Nullable
+            List<String> topics,
+
             Instant createdAt) {}
 
     /** The request of {@link #CREATE}. */
     @Body
     public record TokenRequest(
             String name,
+
             @Doc("monitor reads everything except payloads; publish only publishes")
-                    @OneOf({"read", "operate", "monitor", "publish"})
-                    @Default("read")
-                    String role,
+            @OneOf({"read", "operate", "monitor", "publish"})
+            @Default("read")
+            String role,
+
             @Doc("the Topic Filters to which the role publish may publish") @OmitIfNull @Nullable
-                    List<String> topics) {}
+            List<String> topics) {}
 
     /** The response of {@link #CREATE}. */
     public record TokenCreated(

@@ -49,51 +49,82 @@ public final class TopicsApi {
     /** The request of {@link #LEVEL}. */
     public record LevelQuery(
             @Doc("the preceding topic levels, each followed by /; empty for the first level") @Default("")
-                    String prefix,
-            @Doc("the first name to list: `next` from the previous page") @Default("") String from,
-            @Doc("the maximum number of results") @Range(min = 1, max = 1_000) @Default("100") int limit) {}
+            String prefix,
+
+            @Doc("the first name to list: `next` from the previous page") @Default("")
+            String from,
+
+            @Doc("the maximum number of results") @Range(min = 1, max = 1_000) @Default("100")
+            int limit) {}
 
     /** The response of {@link #LEVEL}. */
     public record TopicLevel(
             List<TopicBranch> topics,
-            @Doc("the name to pass as `from` for the next page; null on the last page") @Nullable String next,
-            @Doc("the time from which all nodes have counted") Instant since,
-            @Doc("the messages that were not counted because the statistics are full") long skipped,
+
+            @Doc("the name to pass as `from` for the next page; null on the last page") @Nullable
+            String next,
+
+            @Doc("the time from which all nodes have counted")
+            Instant since,
+
+            @Doc("the messages that were not counted because the statistics are full")
+            long skipped,
+
             Missing missing) {}
 
     /** An element of {@link TopicLevel#topics}. */
     public record TopicBranch(
             String name,
+
             @Doc("the topics in deeper levels; a topic counts once for each event loop on which it is " + "published")
-                    long below,
+            long below,
+
             @Doc("including deeper levels") long messages,
-            @Doc("over the last 10 seconds, including deeper levels") double messagesPerSecond,
+
+            @Doc("over the last 10 seconds, including deeper levels")
+            double messagesPerSecond,
+
             @Doc("the first 80 bytes of the last message of this topic; absent if there is none") @OmitIfNull @Nullable
-                    LiveValue last) {}
+            LiveValue last) {}
 
     /** The request of {@link #SEARCH}. */
     public record TopicSearch(
-            @Doc("a substring of the topic; case is ignored") @Default("") String contains,
-            @Doc("the maximum number of results") @Range(min = 1, max = 1_000) @Default("100") int limit) {}
+            @Doc("a substring of the topic; case is ignored") @Default("")
+            String contains,
+
+            @Doc("the maximum number of results") @Range(min = 1, max = 1_000) @Default("100")
+            int limit) {}
 
     /** The response of {@link #SEARCH}. */
     public record TopicMatches(
-            @Doc("each with its whole Topic Name, and without deeper levels; $SYS comes last") List<TopicBranch> topics,
+            @Doc("each with its whole Topic Name, and without deeper levels; $SYS comes last")
+            List<TopicBranch> topics,
+
             @Doc("whether more topics match") boolean more,
-            @Doc("the time from which all nodes have counted") Instant since,
-            @Doc("the messages that were not counted because the statistics are full") long skipped,
+
+            @Doc("the time from which all nodes have counted")
+            Instant since,
+
+            @Doc("the messages that were not counted because the statistics are full")
+            long skipped,
+
             Missing missing) {}
 
     /** The request of {@link #VALUES}. */
     public record TopicQuery(
             @Doc("a Topic Name") String topic,
-            @Doc("the maximum number of results") @Range(min = 1, max = 20) @Default("2") int limit) {}
+
+            @Doc("the maximum number of results") @Range(min = 1, max = 20) @Default("2")
+            int limit) {}
 
     /** The response of {@link #VALUES}. */
     public record TopicValues(
-            @Doc("the oldest first, truncated to 4,096 bytes") List<LiveValue> values,
+            @Doc("the oldest first, truncated to 4,096 bytes")
+            List<LiveValue> values,
+
             @Doc("whether the last value is a retained message that was deleted, has expired or was not stored")
-                    boolean retainedDeleted,
+            boolean retainedDeleted,
+
             Missing missing) {}
 
     /** The value of {@link TopicBranch#last}. */
@@ -107,11 +138,17 @@ public final class TopicsApi {
             boolean truncated,
             int qos,
             boolean retain,
+
             @Doc("the publisher; empty for the REST API, $SYS for the broker's statistics, and $retained"
-                            + " for a value that only the retained store has")
-                    String clientId,
-            @Doc("the publish time on the cluster clock, which is the same in every response") long clusterMillis,
-            @Doc("the MQTT 5 properties; absent in a listing") @OmitIfNull @Nullable MessageProperties properties,
+                    + " for a value that only the retained store has")
+            String clientId,
+
+            @Doc("the publish time on the cluster clock, which is the same in every response")
+            long clusterMillis,
+
+            @Doc("the MQTT 5 properties; absent in a listing") @OmitIfNull @Nullable
+            MessageProperties properties,
+
             @PayloadData @OmitIfNull @Nullable SparkplugView sparkplug,
             @PayloadData @OmitIfNull @Nullable DecodedPayload decoded) {
         /** Returns a copy with the decoded payload. */
@@ -133,21 +170,31 @@ public final class TopicsApi {
 
     /** The request of {@link #TRAFFIC}. */
     public record TrafficQuery(
-            @Doc("the length of the period") @Range(min = 3, max = 60) @Default("60") int minutes,
+            @Doc("the length of the period") @Range(min = 3, max = 60) @Default("60")
+            int minutes,
+
             @Doc("rate is endRate; growth is endRate minus startRate")
-                    @OneOf({"messages", "bytes", "rate", "growth"})
-                    @Default("messages")
-                    String order,
-            @Doc("the maximum number of results") @Range(min = 1, max = 100) @Default("20") int limit) {}
+            @OneOf({"messages", "bytes", "rate", "growth"})
+            @Default("messages")
+            String order,
+
+            @Doc("the maximum number of results") @Range(min = 1, max = 100) @Default("20")
+            int limit) {}
 
     /** The response of {@link #TRAFFIC}. */
     public record TrafficRanking(List<Traffic> topics, List<Traffic> clients, Missing missing) {}
 
     /** An element of {@link TrafficRanking#topics}. */
     public record Traffic(
-            @Doc("a topic or client id, truncated to 256 characters") String name,
+            @Doc("a topic or client id, truncated to 256 characters")
+            String name,
+
             long messages,
             long bytes,
-            @Doc("messages per second in the first sixth of the period") double startRate,
-            @Doc("messages per second in the current and the previous minute") double endRate) {}
+
+            @Doc("messages per second in the first sixth of the period")
+            double startRate,
+
+            @Doc("messages per second in the current and the previous minute")
+            double endRate) {}
 }

@@ -97,34 +97,55 @@ public final class UsersApi {
     /** The request of {@link #LIST}. */
     public record UserQuery(
             @Doc("a part of the name") @Nullable String contains,
+
             @Doc("the maximum number of results; a response has up to 250,000 stored users, and fewer on a small heap")
-                    @Range(min = 1, max = 1_000_000)
-                    @Nullable
-                    Integer limit,
-            @Doc("the last name of the previous page") @Nullable String after,
+            @Range(min = 1, max = 1_000_000)
+            @Nullable
+            Integer limit,
+
+            @Doc("the last name of the previous page") @Nullable
+            String after,
+
             @Doc("a role that the users have") @Nullable String role) {}
 
     /** The response of {@link #LIST}. */
     public record UserList(
-            @Doc("the names of the users who can authenticate") List<String> users,
+            @Doc("the names of the users who can authenticate")
+            List<String> users,
+
             List<User> entries,
             @Doc("the number of matching entries") long total,
-            @Doc("the value of after for the next page") @Nullable String next,
-            @Doc("whether clients can connect without credentials") boolean anonymousAllowed) {}
+
+            @Doc("the value of after for the next page") @Nullable
+            String next,
+
+            @Doc("whether clients can connect without credentials")
+            boolean anonymousAllowed) {}
 
     /** An element of {@link UserList#entries}. */
     public record User(
             String name,
+
             @Doc("cluster if a stored record takes precedence over the password file") @OneOf({"cluster", "file"})
-                    String source,
-            @Doc("whether a password file of this node has the user") boolean inFile,
-            @Doc("whether the user of the password file is hidden") boolean deleted,
+            String source,
+
+            @Doc("whether a password file of this node has the user")
+            boolean inFile,
+
+            @Doc("whether the user of the password file is hidden")
+            boolean deleted,
+
             List<String> roles,
             @Doc("ACL rules in the syntax of access.rules") List<String> rules,
+
             @Doc("true for a user that authenticates without a password, such as by certificate or JWT")
-                    boolean noPassword,
-            @Doc("values for ACL placeholders and the column client_attrs of rules") Map<String, String> attributes,
-            @Doc("the ETag without its quotes, for If-Match") String version) {}
+            boolean noPassword,
+
+            @Doc("values for ACL placeholders and the column client_attrs of rules")
+            Map<String, String> attributes,
+
+            @Doc("the ETag without its quotes, for If-Match")
+            String version) {}
 
     /** The request of {@link #DELETE}. */
     public record UserPath(String user) {}
@@ -134,52 +155,68 @@ public final class UsersApi {
 
     /** The fields of a user to change. An absent field keeps its value. */
     public record UserFields(
-            @Doc("required for a new user, unless noPassword is true") @OmitIfNull @Nullable String password,
-            @Doc("ACL rules in the syntax of access.rules") @OmitIfNull @Nullable List<String> rules,
+            @Doc("required for a new user, unless noPassword is true") @OmitIfNull @Nullable
+            String password,
+
+            @Doc("ACL rules in the syntax of access.rules") @OmitIfNull @Nullable
+            List<String> rules,
+
             @OmitIfNull @Nullable List<String> roles,
+
             @Doc("true for a user that authenticates without a password, such as by certificate or JWT")
-                    @OmitIfNull
-                    @Nullable
-                    Boolean noPassword,
-            @Doc("replaces all attributes of the user") @OmitIfNull @Nullable Map<String, String> attributes) {}
+            @OmitIfNull
+            @Nullable
+            Boolean noPassword,
+
+            @Doc("replaces all attributes of the user") @OmitIfNull @Nullable
+            Map<String, String> attributes) {}
 
     /** The response of {@link #SAVE}. */
     public record UserSaved(
-            @Doc("whether clients can connect without credentials") boolean anonymousAllowed,
+            @Doc("whether clients can connect without credentials")
+            boolean anonymousAllowed,
+
             @JsonUnwrapped ChangeStatus status) {}
 
     /** The request of {@link #IMPORT}. */
     public record UserImportRequest(
             @JsonUnwrapped Confirmation confirmation,
+
             @Doc("if true, delete the stored users that the file lacks, and the roles if it defines roles")
-                    @Default("false")
-                    boolean prune,
+            @Default("false")
+            boolean prune,
+
             @Body UserImport file) {}
 
     /** The value of {@link UserImportRequest#file}. */
     public record UserImport(
             @Doc(
-                            "the text of the file: one line user:hash per user, or CSV or JSON with the fields user_id, password or"
-                                    + " password_hash and salt, is_superuser, roles, rules and attributes, or YAML"
-                                    + " with the sections users and roles")
-                    String passwordFile,
+                    "the text of the file: one line user:hash per user, or CSV or JSON with the fields user_id, password or"
+                            + " password_hash and salt, is_superuser, roles, rules and attributes, or YAML"
+                            + " with the sections users and roles")
+            String passwordFile,
+
             @Doc("how password_hash was made; by default, the form of the hash decides")
-                    @OneOf({"auto", "plain", "pbkdf2-sha1", "pbkdf2-sha256", "pbkdf2-sha512"})
-                    @OmitIfNull
-                    @Nullable
-                    String hashAlgorithm,
+            @OneOf({"auto", "plain", "pbkdf2-sha1", "pbkdf2-sha256", "pbkdf2-sha512"})
+            @OmitIfNull
+            @Nullable
+            String hashAlgorithm,
+
             @Doc("the iteration count of PBKDF2; 4096 by default")
-                    @Range(min = 1, max = 1_000_000)
-                    @OmitIfNull
-                    @Nullable
-                    Integer iterations) {}
+            @Range(min = 1, max = 1_000_000)
+            @OmitIfNull
+            @Nullable
+            Integer iterations) {}
 
     /** The response of {@link #IMPORT}. */
     public record UsersImported(
             @Doc("the number of users in the file") long imported,
             ImportTally users,
             ImportTally roles,
-            @Doc("the first 1,000 users and roles that differ") List<ImportChange> changes,
+
+            @Doc("the first 1,000 users and roles that differ")
+            List<ImportChange> changes,
+
             boolean dryRun,
             @OmitIfNull @Nullable Effect effect,
             @JsonUnwrapped ChangeStatus status) {}
@@ -192,18 +229,26 @@ public final class UsersApi {
             @OneOf({"user", "role"}) String kind,
             String name,
             @OneOf({"created", "changed", "deleted"}) String change,
-            @Doc("what has changed: password, roles, rules or attributes") List<String> fields) {}
+
+            @Doc("what has changed: password, roles, rules or attributes")
+            List<String> fields) {}
 
     /** The response of {@link #AUTHENTICATION}. */
     public record AuthenticationChains(
             List<ListenerChain> listeners,
-            @Doc("the methods that are not asked about a user who has a stored password") List<String> shadowed) {}
+
+            @Doc("the methods that are not asked about a user who has a stored password")
+            List<String> shadowed) {}
 
     /** An element of {@link AuthenticationChains#listeners}. */
     public record ListenerChain(
             String listener,
-            @Doc("the authentication methods in order; the first that knows a client decides") List<String> methods,
-            @Doc("whether clients can connect without credentials") boolean anonymousAllowed) {}
+
+            @Doc("the authentication methods in order; the first that knows a client decides")
+            List<String> methods,
+
+            @Doc("whether clients can connect without credentials")
+            boolean anonymousAllowed) {}
 
     /** The response of {@link #LIST_ROLES}. */
     public record RoleList(List<Role> roles) {}
@@ -212,7 +257,9 @@ public final class UsersApi {
     public record Role(
             String name,
             @Doc("ACL rules in the syntax of access.rules") List<String> rules,
-            @Doc("the ETag without its quotes, for If-Match") String version) {}
+
+            @Doc("the ETag without its quotes, for If-Match")
+            String version) {}
 
     /** The request of {@link #DELETE_ROLE}. */
     public record RolePath(String role) {}
@@ -221,5 +268,6 @@ public final class UsersApi {
     public record RoleUpdate(String role, @Body RoleFields fields) {}
 
     /** The value of {@link RoleUpdate#fields}. */
-    public record RoleFields(@Doc("ACL rules in the syntax of access.rules") List<String> rules) {}
+    public record RoleFields(
+            @Doc("ACL rules in the syntax of access.rules") List<String> rules) {}
 }

@@ -24,10 +24,14 @@ public final class ValidationsApi {
 
     /** The request of {@link #LIST}. */
     public record ValidationQuery(
-            @Doc("only the failures of this publisher") @Nullable String clientId,
-            @Doc("only the failures on topics that match this Topic Filter") @Nullable String topic,
+            @Doc("only the failures of this publisher") @Nullable
+            String clientId,
+
+            @Doc("only the failures on topics that match this Topic Filter") @Nullable
+            String topic,
+
             @Doc("the maximum number of failures per validation") @Range(min = 0, max = 1_000) @Default("20")
-                    int limit) {}
+            int limit) {}
 
     /** The response of {@link #LIST}. */
     public record ValidationList(List<ValidationView> validations, Missing missing) {}
@@ -42,22 +46,33 @@ public final class ValidationsApi {
             long failed,
             Map<String, Long> failedByReason,
             @Doc("what the schema has that is ignored") List<String> warnings,
+
             @Doc("the nodes that keep the previous schema, because its changed file is invalid")
-                    List<NodeError> reloadErrors,
+            List<NodeError> reloadErrors,
+
             @Doc("the latest invalid message of each publisher and topic, newest first")
-                    List<InvalidMessage> failures) {}
+            List<InvalidMessage> failures) {}
 
     /** An element of {@link ValidationView#failures}. */
     public record InvalidMessage(
-            @Doc("the time of the message (RFC 3339)") Instant at, String node, @JsonUnwrapped InvalidSample sample) {}
+            @Doc("the time of the message (RFC 3339)") Instant at,
+            String node,
+            @JsonUnwrapped InvalidSample sample) {}
 
     /** An invalid message, as a node has recorded it. */
     public record InvalidSample(
             String clientId,
             String topic,
-            @Doc("the invalid messages of this publisher on this topic") long count,
-            @Doc("false if the validation has only reported the message") boolean rejected,
-            @Doc("the label of covey_validation_failures_total") String reason,
+
+            @Doc("the invalid messages of this publisher on this topic")
+            long count,
+
+            @Doc("false if the validation has only reported the message")
+            boolean rejected,
+
+            @Doc("the label of covey_validation_failures_total")
+            String reason,
+
             @PayloadData(PayloadData.HIDDEN) String detail,
             @Doc("the first 1,024 bytes") @PayloadData String payload,
             @OneOf({"text", "base64"}) String encoding,

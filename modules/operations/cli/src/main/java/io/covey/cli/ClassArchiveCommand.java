@@ -43,18 +43,15 @@ final class ClassArchiveCommand implements Runnable {
     private static final List<String> COMMANDS =
             List.of("health", "status", "clients", "explain a", "publish a b", "retained", "configuration", "groups");
 
-    
-
     /** The minimum memory for a three-node training run. With less, the nodes would starve other processes. */
     private static final int MEBIBYTES_FOR_THREE = 2_048;
 
     @Option(
             names = "--nodes",
             paramLabel = "N",
-            description = "number of nodes in the training run, 1 or 3; 3 also trains failover (default: 3 with at least 2 GiB of memory, otherwise 1)")
-    int nodes =  Integer.getInteger("covey.memory", 0) >= MEBIBYTES_FOR_THREE
-            ? 3
-            : 1;
+            description =
+                    "number of nodes in the training run, 1 or 3; 3 also trains failover (default: 3 with at least 2 GiB of memory, otherwise 1)")
+    int nodes = Integer.getInteger("covey.memory", 0) >= MEBIBYTES_FOR_THREE ? 3 : 1;
 
     @Override
     public void run() {

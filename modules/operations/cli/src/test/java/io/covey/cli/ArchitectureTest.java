@@ -214,8 +214,9 @@ class ArchitectureTest {
             .haveRawType(Key.class)
             .and()
             .arePublic()
-            .should(ArchCondition.from(
-                    DescribedPredicate.<JavaField>describe("be read", field -> field.getAccessesToSelf().stream()
+            .should(ArchCondition.from(DescribedPredicate.<JavaField>describe(
+                    "be read",
+                    field -> field.getAccessesToSelf().stream()
                             .anyMatch(access -> access.getAccessType() == JavaFieldAccess.AccessType.GET))));
 
     /** ClusterManager and TrustManager are allowed, because they are named after their supertypes. */

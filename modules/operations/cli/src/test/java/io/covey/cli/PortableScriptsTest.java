@@ -54,8 +54,7 @@ class PortableScriptsTest {
     @Test
     void buildLockIsHeldWithoutTheFlockCommand() throws Exception {
         Files.createSymbolicLink(directory.resolve("bin/perl"), Path.of("/usr/bin/perl"));
-        String script =
-                """
+        String script = """
                 source "$1"
                 is_free() { perl -e 'open(my $f, ">>", "lock"); print flock($f, 6) ? "free\\n" : "held\\n"'; }
                 exec 9>lock

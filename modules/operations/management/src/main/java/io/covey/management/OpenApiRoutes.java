@@ -41,9 +41,11 @@ public final class OpenApiRoutes implements Routes {
         if (generated == null) {
             generated = context.vertx().executeBlocking(OpenApiRoutes::document, false);
         }
-        generated.onFailure(context::fail).onSuccess(document -> context.response()
-                .putHeader("content-type", "application/json")
-                .end(document));
+        generated
+                .onFailure(context::fail)
+                .onSuccess(document -> context.response()
+                        .putHeader("content-type", "application/json")
+                        .end(document));
     }
 
     private Caller caller(RoutingContext context) {

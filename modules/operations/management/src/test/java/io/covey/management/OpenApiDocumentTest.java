@@ -18,9 +18,10 @@ class OpenApiDocumentTest {
 
     private Map<String, JsonObject> operations() {
         Map<String, JsonObject> operations = new TreeMap<>();
-        document.getJsonObject("paths").forEach(path -> ((JsonObject) path.getValue())
-                .forEach(method ->
-                        operations.put(method.getKey() + " " + path.getKey(), (JsonObject) method.getValue())));
+        document.getJsonObject("paths")
+                .forEach(path -> ((JsonObject) path.getValue())
+                        .forEach(method ->
+                                operations.put(method.getKey() + " " + path.getKey(), (JsonObject) method.getValue())));
         assertThat(operations).hasSizeGreaterThan(50);
         return operations;
     }
@@ -41,10 +42,11 @@ class OpenApiDocumentTest {
                 .map(tag -> ((JsonObject) tag).getValue("name"))
                 .toList();
 
-        operations().forEach((name, operation) -> assertThat(operation.getJsonArray("tags"))
-                .as(name)
-                .hasSize(1)
-                .isSubsetOf(tags));
+        operations()
+                .forEach((name, operation) -> assertThat(operation.getJsonArray("tags"))
+                        .as(name)
+                        .hasSize(1)
+                        .isSubsetOf(tags));
         assertThat(operations().values())
                 .extracting(operation -> operation.getString("operationId"))
                 .doesNotContainNull()

@@ -267,22 +267,20 @@ class RequestTypesTest {
     /** Sets a valid value that differs from the default, and collects its slot and those inside it. */
     private void fill(String name, JsonObject given, Consumer<Object> set, List<Slot> slots) {
         JsonObject schema = resolved(given);
-        Object valid =
-                switch (schema.getValue("type").toString()) {
-                    case "object" -> object(name + ".", schema, slots);
-                    case "array" -> {
-                        JsonArray list = new JsonArray().addNull();
-                        fill(name + "[0]", schema.getJsonObject("items"), value -> list.set(0, value), slots);
-                        yield list;
-                    }
-                    case "boolean" -> true;
-                    case "integer" ->
-                        Math.min(schema.getLong("minimum") + 2, schema.getLong("maximum", Long.MAX_VALUE));
-                    default -> {
-                        JsonArray words = schema.getJsonArray("enum", JsonArray.of("text"));
-                        yield schema.containsKey("format") ? "2030-01-31T12:00:00Z" : words.getString(words.size() - 1);
-                    }
-                };
+        Object valid = switch (schema.getValue("type").toString()) {
+            case "object" -> object(name + ".", schema, slots);
+            case "array" -> {
+                JsonArray list = new JsonArray().addNull();
+                fill(name + "[0]", schema.getJsonObject("items"), value -> list.set(0, value), slots);
+                yield list;
+            }
+            case "boolean" -> true;
+            case "integer" -> Math.min(schema.getLong("minimum") + 2, schema.getLong("maximum", Long.MAX_VALUE));
+            default -> {
+                JsonArray words = schema.getJsonArray("enum", JsonArray.of("text"));
+                yield schema.containsKey("format") ? "2030-01-31T12:00:00Z" : words.getString(words.size() - 1);
+            }
+        };
         set.accept(valid);
         slots.add(new Slot(name, schema, valid, set));
     }
@@ -298,11 +296,7 @@ class RequestTypesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     {"topic": "a", "retain": "yes"}           | retain must be true or false, not 'yes'
                     {"topic": "a", "qos": 1.5}                | qos must be a number from 0 to 2, not the fraction 1.5
                     {"topic": {"on": true}}                   | topic must be a string, not an object

@@ -15,8 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Checks that docs/reference/rest-api.md matches the OpenAPI document, and regenerates it on request. */
 class RestApiReferenceTest {
     private static final Path FILE = Path.of("..", "..", "..", "docs/reference/rest-api.md");
-    private static final String HEAD =
-            """
+    private static final String HEAD = """
             # REST API
 
             <!-- Generated from modules/operations/api by RestApiReferenceTest. Do not edit. -->

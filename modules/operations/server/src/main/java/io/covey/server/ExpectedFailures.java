@@ -23,9 +23,11 @@ public final class ExpectedFailures extends TurboFilter {
     private static final List<KnownFailure> EXPECTED = List.of(
             // After a network partition heals, both sides respond to an earlier operation, and the second response is
             // rejected. Each operation has its own logger.
-            new KnownFailure("com.hazelcast.", failure -> failure.getClass()
-                    .getName()
-                    .equals("com.hazelcast.spi.exception.ResponseAlreadySentException")),
+            new KnownFailure(
+                    "com.hazelcast.",
+                    failure -> failure.getClass()
+                            .getName()
+                            .equals("com.hazelcast.spi.exception.ResponseAlreadySentException")),
             // A partition migrates to a member that is not ready yet. The migration is retried.
             new KnownFailure(
                     "com.hazelcast.internal.partition.operation.",
@@ -46,9 +48,10 @@ public final class ExpectedFailures extends TurboFilter {
                                     .getName()
                                     .equals("com.hazelcast.core.HazelcastInstanceNotActiveException")),
             // This node's shutdown cancels a request, whose retry then fails it a second time.
-            new KnownFailure("com.hazelcast.spi.impl.operationservice.impl.Invocation", failure -> String.valueOf(
-                            failure.getMessage())
-                    .matches("(?s)Future.complete.*HazelcastInstanceNotActiveException.*")),
+            new KnownFailure(
+                    "com.hazelcast.spi.impl.operationservice.impl.Invocation",
+                    failure -> String.valueOf(failure.getMessage())
+                            .matches("(?s)Future.complete.*HazelcastInstanceNotActiveException.*")),
             // The configured address does not belong to this machine. Covey logs its own error.
             new KnownFailure(
                     "com.hazelcast.instance.AddressPicker", failure -> failure.getClass() == RuntimeException.class),

@@ -21,9 +21,10 @@ public final class LogSanitizer extends ThrowableProxyConverter {
         StringBuilder text =
                 new StringBuilder(escape(LINE_BREAKS.matcher(message).replaceAll(" | ")));
         // Indented, so that a line break in an exception's message cannot start what looks like another event.
-        super.convert(event).lines().forEach(line -> text.append(System.lineSeparator())
-                .append(INDENT)
-                .append(escape(line.replace("\t", INDENT))));
+        super.convert(event)
+                .lines()
+                .forEach(line ->
+                        text.append(System.lineSeparator()).append(INDENT).append(escape(line.replace("\t", INDENT))));
         return text.toString();
     }
 

@@ -117,9 +117,10 @@ public final class UpgradeNotes {
                     configuration -> ofAnyListener(configuration, ListenerKeys.CLIENT_CA_FILE),
                     "a listener with client-ca-file now rejects every certificate that `openssl verify -purpose sslclient` rejects; test a device's certificate that way, and put all partitions of a CRL into crl-file"),
             new Note(
-                    configuration -> configuration.listeners().stream().anyMatch(listener -> configuration
-                            .get(ListenerKeys.CERTIFICATE_IDENTITY_FIELD.named(listener.name()))
-                            .equals("subject")),
+                    configuration -> configuration.listeners().stream()
+                            .anyMatch(listener -> configuration
+                                    .get(ListenerKeys.CERTIFICATE_IDENTITY_FIELD.named(listener.name()))
+                                    .equals("subject")),
                     "certificate-identity-field=subject now has OpenSSL's form, which renames clients whose subjects have non-ASCII letters, =, # or attributes such as postalCode; if they have ACL rules or sessions under the names that 0.5 gave them, set it to unicode-subject"),
             new Note(
                     configuration -> configuration.listeners().stream()

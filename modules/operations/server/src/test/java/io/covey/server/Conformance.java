@@ -35,8 +35,7 @@ final class Conformance {
     /** A question of the conformance probe: its versions and its clause, or two clauses if those of 3.1.1 and 5.0 differ. */
     private static final Pattern QUESTION = Pattern.compile("(\\w+)\\(\\s*\"(\\d[\\d.-]*)(?:\\|(\\d[\\d.-]*))?\"");
 
-    private static final String INTRODUCTION =
-            """
+    private static final String INTRODUCTION = """
             # Conformance
 
             Each numbered statement of MQTT 5.0 (OASIS Standard, 7 March 2019) and MQTT 3.1.1 (OASIS Standard, 29 October 2014), in our own words, with

@@ -72,10 +72,13 @@ class RunningReloadTest {
                     continue;
                 }
                 Map<String, String> now = values(node.effective());
-                assertThat(node.givenToComponents).as(assignment).isNotEmpty().allMatch(given -> values(given)
-                        .equals(now));
-                assertThat(later).as(assignment).allSatisfy(each -> assertThat(now.get(each))
-                        .isEqualTo(started.get(each)));
+                assertThat(node.givenToComponents)
+                        .as(assignment)
+                        .isNotEmpty()
+                        .allMatch(given -> values(given).equals(now));
+                assertThat(later)
+                        .as(assignment)
+                        .allSatisfy(each -> assertThat(now.get(each)).isEqualTo(started.get(each)));
                 assertThat(later.contains(key))
                         .as(assignment)
                         .isEqualTo(started.get(key).equals(now.get(key)));

@@ -20,10 +20,7 @@ class UpgradeNotesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
 storage.sync-interval=10s | storage.durability=os | storage.durability now
 storage.max-size=1GiB | mqtt.memory-overflow=drop-longest-absent | mqtt.memory-overflow now
 mqtt.queue.bytes=1MiB | mqtt.queue.overflow=drop-newest | mqtt.queue.overflow now

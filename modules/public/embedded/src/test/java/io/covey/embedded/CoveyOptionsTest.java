@@ -20,9 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CoveyOptionsTest {
     @Test
     void aListMeansTheSameAsInAFile(@TempDir Path directory) throws IOException {
-        Path file = Files.writeString(
-                directory.resolve("covey.yaml"),
-                """
+        Path file = Files.writeString(directory.resolve("covey.yaml"), """
                 access: {rules: [allow all, deny all]}
                 listeners: {tcp: {paths: ["/a,b", /c]}}
                 mqtt: {receipt-topics: []}

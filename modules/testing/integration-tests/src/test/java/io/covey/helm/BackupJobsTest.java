@@ -73,16 +73,14 @@ class BackupJobsTest {
 
     @Test
     void aDrillFromObjectStorageClaimsNothingOfProduction() {
-        String values = ValueSets.of("monitoring")
-                + """
+        String values = ValueSets.of("monitoring") + """
     backup: {enabled: true, restore: latest, drill: true, s3: {path: b/p, existingSecret: s3}, %s}
     service: {type: LoadBalancer, annotations: {hostname: mqtt.example}}
     merge: {Service: {spec: {externalName: mqtt.example}}}
     websocket: {enabled: true}
     clusterSecret: {existingSecret: of-production}
     ingress: {enabled: true, host: mqtt.example}
-    """
-                        .formatted(VOLUME);
+    """.formatted(VOLUME);
 
         Manifests manifests = Chart.renderWithHooks(values);
 
@@ -215,8 +213,7 @@ class BackupJobsTest {
 
     @Test
     void emptyNodesWaitForTheRestoredOne(@TempDir Path directory) throws Exception {
-        String covey =
-                """
+        String covey = """
                 [ "$1" = health ] || { echo started; exit; }
                 [ -f "$0.up" ] && echo 'the cluster is not formed yet' || touch "$0.up"
                 exit 1""";
@@ -271,9 +268,7 @@ class BackupJobsTest {
         String drill = RESTORE.replace("latest", "latest, drill: true");
         Map<String, Object> claim = Chart.renderWithHooks(drill).get("PersistentVolumeClaim", "data-demo-covey-0");
         assertThat(claim.toString()).contains("covey/drill=true");
-        FakeCluster.install(
-                Manifests.parse(
-                        """
+        FakeCluster.install(Manifests.parse("""
                 {apiVersion: v1, kind: PersistentVolumeClaim,
                  metadata: {name: data-demo-covey-0, annotations: {helm.sh/hook: pre-install, covey/drill: "true"}}}"""));
 

@@ -46,8 +46,7 @@ class ChartTest {
 
     @Test
     void validationFindsWhatIsWrong() {
-        Manifests wrong = Manifests.parse(
-                """
+        Manifests wrong = Manifests.parse("""
                 {apiVersion: v1, kind: Service, metadata: {name: Upper}, spec: {prots: []}}
                 ---
                 {apiVersion: apps/v1, kind: StatefulSet, metadata: {name: s, labels: {a: 5}}, spec: {serviceName: s}}

@@ -47,18 +47,14 @@ class ExtensionsTest {
     @Test
     void subchartFollowsItsConditionAndTheGlobalRegistry(@TempDir Path parent) throws IOException {
         Chart.copyTo(parent.resolve("charts/covey"));
-        Files.writeString(
-                parent.resolve("Chart.yaml"),
-                """
+        Files.writeString(parent.resolve("Chart.yaml"), """
                 apiVersion: v2
                 name: app
                 version: 1.0.0
                 dependencies: [{name: covey, version: '>=0.0.0-0', condition: covey.enabled}]
                 """);
 
-        Manifests manifests = Chart.renderFrom(
-                parent,
-                """
+        Manifests manifests = Chart.renderFrom(parent, """
                 global: {imageRegistry: mirror.example:5000, imagePullSecrets: [pull]}
                 covey: {enabled: true, image: {repository: example.com/iot/covey, tag: "7"}}
                 """);

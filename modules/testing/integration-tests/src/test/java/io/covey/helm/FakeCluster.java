@@ -67,16 +67,14 @@ final class FakeCluster {
             server.start();
             port = server.getAddress().getPort();
             Files.writeString(
-                    Path.of(kubeconfig),
-                    """
+                    Path.of(kubeconfig), """
                     apiVersion: v1
                     kind: Config
                     clusters: [{name: fake, cluster: {server: 'http://127.0.0.1:%d'}}]
                     users: [{name: fake, user: {}}]
                     contexts: [{name: fake, context: {cluster: fake, user: fake}}]
                     current-context: fake
-                    """
-                            .formatted(server.getAddress().getPort()));
+                    """.formatted(server.getAddress().getPort()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -211,12 +209,11 @@ final class FakeCluster {
         if (exchange.getRequestMethod().equals("DELETE")) {
             DELETIONS.add(path + " " + new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
         }
-        String found =
-                switch (path) {
-                    case "/api/v1" -> CORE;
-                    case "/apis/apps/v1" -> APPS;
-                    default -> find(path);
-                };
+        String found = switch (path) {
+            case "/api/v1" -> CORE;
+            case "/apis/apps/v1" -> APPS;
+            default -> find(path);
+        };
         byte[] body = (found == null ? NOT_FOUND : found).getBytes(StandardCharsets.UTF_8);
         exchange.getResponseHeaders().set("content-type", "application/json");
         exchange.sendResponseHeaders(found == null ? MISSING : OK, body.length);

@@ -69,10 +69,11 @@ class MonitoringTest {
         assertThat(Manifests.maps(Manifests.at(rendered, "spec.groups")))
                 .filteredOn(group -> !group.get("name").equals("covey-pods"))
                 .isEqualTo(rules.get("groups"));
-        assertThat(Manifests.maps(Manifests.at(rendered, "spec.groups"))).allSatisfy(group -> assertThat(
-                        Manifests.maps(group.get("rules")))
-                .isNotEmpty()
-                .allSatisfy(rule -> assertThat(String.valueOf(rule.get("expr"))).contains("job=\"demo-covey\"")));
+        assertThat(Manifests.maps(Manifests.at(rendered, "spec.groups")))
+                .allSatisfy(group -> assertThat(Manifests.maps(group.get("rules")))
+                        .isNotEmpty()
+                        .allSatisfy(rule ->
+                                assertThat(String.valueOf(rule.get("expr"))).contains("job=\"demo-covey\"")));
     }
 
     @Test
@@ -87,8 +88,7 @@ class MonitoringTest {
 
     @Test
     void valuesAddLabelsRenameSeveritiesAndDisableAlerts() {
-        Map<String, Map<String, Object>> alerts = alerts(
-                """
+        Map<String, Map<String, Object>> alerts = alerts("""
                 replicaCount: 5
                 prometheusRule:
                   enabled: true

@@ -31,8 +31,7 @@ class PlatformTest {
 
     @Test
     void namedItemsAreMergedOrAppendedAndOtherListsReplaced() {
-        Manifests manifests = Chart.render(
-                """
+        Manifests manifests = Chart.render("""
       merge:
         StatefulSet:
           spec:

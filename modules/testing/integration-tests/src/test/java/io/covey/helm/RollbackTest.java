@@ -155,25 +155,16 @@ class RollbackTest {
     void theWatchDeletesOnlyAPodThatBlocksItsReplacement(
             String situation, String update, String pods, @Nullable Integer deleted) throws IOException {
         String[] states = pods.split(" ", -1);
-        FakeCluster.serve(
-                "/apis/apps/v1/namespaces/mq/statefulsets/s",
-                """
+        FakeCluster.serve("/apis/apps/v1/namespaces/mq/statefulsets/s", """
                 {"kind": "StatefulSet", "spec": {"replicas": %d, "updateStrategy": {"type": "RollingUpdate"}},
-                 "status": {"currentRevision": "a", "updateRevision": "%s"}}"""
-                        .formatted(states.length, update));
+                 "status": {"currentRevision": "a", "updateRevision": "%s"}}""".formatted(states.length, update));
         for (int ordinal = 0; ordinal < states.length; ordinal++) {
             String state = states[ordinal];
-            FakeCluster.serve(
-                    "/api/v1/namespaces/mq/pods/s-" + ordinal,
-                    """
+            FakeCluster.serve("/api/v1/namespaces/mq/pods/s-" + ordinal, """
                     {"metadata": {"name": "s-%d", "resourceVersion": "7", "labels": {"controller-revision-hash": "%c"},
                                   "deletionTimestamp": %s},
-                     "status": {"conditions": [{"type": "Ready", "status": "%b"}]}}"""
-                            .formatted(
-                                    ordinal,
-                                    state.charAt(0),
-                                    state.contains("~") ? "\"now\"" : "null",
-                                    !state.contains("!")));
+                     "status": {"conditions": [{"type": "Ready", "status": "%b"}]}}""".formatted(
+                            ordinal, state.charAt(0), state.contains("~") ? "\"now\"" : "null", !state.contains("!")));
         }
 
         Optional<String> pod = new RolloutWatch(FakeCluster.api(), "s").deleteStuckPod();

@@ -22,8 +22,7 @@ class ValueFormsTest {
 
     @Test
     void dottedKeysRenderLikeNestedOnes() {
-        String nested =
-                """
+        String nested = """
                 config:
                   cluster: {name: fleet, backup-count: 2}
                   listeners: {plant: {host: 0.0.0.0, port: 1884, proxy-protocol: false}}
@@ -31,17 +30,14 @@ class ValueFormsTest {
                 """;
         FakeCluster.install(Chart.render(nested)); // keeps the generated secrets
 
-        assertThat(
-                        Chart.render(
-                                """
+        assertThat(Chart.render("""
                         config:
                           cluster.name: fleet
                           cluster: {backup-count: 2}
                           listeners.plant.host: 0.0.0.0
                           listeners: {plant.port: 1884, plant: {proxy-protocol: false}}
                           management.trust-local: false
-                        """))
-                .isEqualTo(Chart.render(nested));
+                        """)).isEqualTo(Chart.render(nested));
     }
 
     @Test

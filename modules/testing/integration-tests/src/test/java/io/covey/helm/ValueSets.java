@@ -10,16 +10,12 @@ final class ValueSets {
     static {
         ALL.put("defaults", "{}");
         ALL.put("one node", "replicaCount: 1\npersistence: {enabled: false}\n");
-        ALL.put(
-                "autoscaling",
-                """
+        ALL.put("autoscaling", """
                 autoscaling: {enabled: true, minReplicas: 3, maxReplicas: 7, targetMemoryUtilizationPercentage: 80, targetConnections: 20000}
                 rebalance: auto
                 pdb: {minAvailable: 2}
                 """);
-        ALL.put(
-                "monitoring",
-                """
+        ALL.put("monitoring", """
                 serviceMonitor:
                   enabled: true
                   namespace: monitoring
@@ -31,9 +27,7 @@ final class ValueSets {
                   managementFrom: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]
                 """);
         ALL.put("production", Chart.text("values-production.yaml"));
-        ALL.put(
-                "sinks",
-                """
+        ALL.put("sinks", """
                 config:
                   sinks:
                     hot-pumps:
@@ -54,9 +48,7 @@ final class ValueSets {
                     authorization: {name: hook, key: token}
                     ca-file: {name: hook, key: ca.crt}
                 """);
-        ALL.put(
-                "everything",
-                """
+        ALL.put("everything", """
                 replicaCount: 5
                 config:
                   cluster: {name: fleet, backup-count: 2, minimum-members: 3}
@@ -122,9 +114,7 @@ final class ValueSets {
                 drain: {deadlineSeconds: 500}
                 terminationGracePeriodSeconds: 600
                 """);
-        ALL.put(
-                "secured",
-                """
+        ALL.put("secured", """
                 tls: {existingSecret: mqtt-tls, only: true, clientCertificates: optional, clientCaSecret: device-ca}
                 websocket: {enabled: true}
                 service: {ports: {mqtts: 18883}}
@@ -137,9 +127,7 @@ final class ValueSets {
                   ingress: {enabled: true, host: covey.example.com, tls: [{secretName: dashboard-tls}]}
                 config: {management: {metrics-open: false}}
                 """);
-        ALL.put(
-                "more listeners",
-                """
+        ALL.put("more listeners", """
                 config:
                   listeners:
                     plant-floor-gateways: {type: tcp, host: 0.0.0.0, port: 1884}
@@ -147,9 +135,7 @@ final class ValueSets {
                     sidecar: {port: 1885}
                     later: {host: 0.0.0.0, port: 1886, enabled: false}
                 """);
-        ALL.put(
-                "behind a balancer",
-                """
+        ALL.put("behind a balancer", """
                 tls: {existingSecret: mqtt-tls, clientCertificates: required, clientCaSecret: device-ca}
                 websocket: {enabled: true}
                 config:
@@ -158,9 +144,7 @@ final class ValueSets {
                     tls: {certificate-identity: user-name}
                     websocket: {allowed-origins: "https://app.example"}
                 """);
-        ALL.put(
-                "own parts",
-                """
+        ALL.put("own parts", """
                 fullnameOverride: demo-covey
                 drain: {enabled: false}
                 auth: {existingSecret: my-users}

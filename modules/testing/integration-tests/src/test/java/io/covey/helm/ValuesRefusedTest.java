@@ -14,8 +14,7 @@ class ValuesRefusedTest {
     /** The schema finds everything at once. */
     @Test
     void schemaNamesEachWrongValue() {
-        String message = Chart.refusal(
-                """
+        String message = Chart.refusal("""
                 replicas: 5
                 replicaCount: three
                 config: []

@@ -73,8 +73,7 @@ class WithoutClusterAccessTest {
 
     @Test
     void argoCreatesThePullSecretBeforeTheCheckAndAllElseAfterIt() {
-        Manifests manifests = Chart.renderWithHooks(
-                """
+        Manifests manifests = Chart.renderWithHooks("""
                 image: {pullSecrets: [{name: registry}]}
                 networkPolicy: {egress: {enabled: true}}
                 extraDeploy:

@@ -68,16 +68,12 @@ class ZonesAndEncryptionTest {
     @Test
     void theZoneIsThatOfThePodsEndpoint() throws Exception {
         String path = "/apis/discovery.k8s.io/%s/namespaces/mq/endpointslices";
-        FakeCluster.serve(
-                path.formatted("v1"),
-                """
+        FakeCluster.serve(path.formatted("v1"), """
                 {"kind": "EndpointSliceList", "items": [
                   {"endpoints": null},
                   {"endpoints": [{"addresses": ["10.0.0.70"], "zone": "west"}, {"addresses": ["10.0.0.8"]}]},
                   {"endpoints": [{"addresses": ["10.0.0.7"], "zone": "east"}]}]}""");
-        FakeCluster.serve(
-                path.formatted("v1beta1"),
-                """
+        FakeCluster.serve(path.formatted("v1beta1"), """
                 {"kind": "EndpointSliceList", "items": [
                   {"endpoints": [{"addresses": ["10.0.0.7"], "topology": {"topology.kubernetes.io/zone": "north"}}]}]}""");
         ZoneLookup lookup = new ZoneLookup(FakeCluster.api(), "v1", "nodes");
@@ -93,9 +89,7 @@ class ZonesAndEncryptionTest {
     @Test
     void zoneCanBeLookedUpOnTheMachines(@TempDir Path directory) throws Exception {
         PodShell pod = new PodShell(directory);
-        FakeCluster.install(
-                Manifests.parse(
-                        """
+        FakeCluster.install(Manifests.parse("""
                 {apiVersion: v1, kind: Node, metadata: {name: m1, labels: {topology.kubernetes.io/zone: east}}}
                 ---
                 {apiVersion: v1, kind: Node, metadata: {name: m2}}

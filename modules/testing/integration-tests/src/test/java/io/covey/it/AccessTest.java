@@ -21,8 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @BesideOthers
 class AccessTest {
-    private static final String RULES =
-            """
+    private static final String RULES = """
             user ann
             topic read news/#
             topic deny news/secret
@@ -120,7 +119,8 @@ class AccessTest {
             assertThat(editor.topicsUntil("old/end")).isEmpty();
             Waiting.until("the client notices", () -> !old.isConnected());
             Waiting.untilDone(
-                    "the log has the reason", () -> assertThat(nodes.node(0).log())
+                    "the log has the reason",
+                    () -> assertThat(nodes.node(0).log())
                             .contains("the client is not authorized to publish to the topic"));
         } finally {
             old.close();

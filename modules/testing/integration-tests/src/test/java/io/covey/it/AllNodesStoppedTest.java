@@ -41,8 +41,9 @@ class AllNodesStoppedTest {
 
             traffic.awaitProgress(EACH);
             traffic.finishAndVerify(2 * EACH);
-            assertThat(traffic.subscribers()).allSatisfy(subscriber -> assertThat(subscriber.sessionsLost())
-                    .isZero());
+            assertThat(traffic.subscribers())
+                    .allSatisfy(
+                            subscriber -> assertThat(subscriber.sessionsLost()).isZero());
             TimeBounds.check("stop of all nodes", stop.toMillis(), STOP_MAX.toMillis());
         }
     }

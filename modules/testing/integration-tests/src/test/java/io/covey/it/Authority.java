@@ -21,16 +21,13 @@ public final class Authority {
         this.directory = directory;
         ExternalTools.require("openssl");
         Files.writeString(directory.resolve("index.txt"), "");
-        Files.writeString(
-                directory.resolve("ca.cnf"),
-                """
+        Files.writeString(directory.resolve("ca.cnf"), """
                 [ca]
                 default_ca = covey
                 [covey]
                 database = %1$s/index.txt
                 default_md = sha256
-                """
-                        .formatted(directory));
+                """.formatted(directory));
         List<String> request = new ArrayList<>(List.of("req", "-x509", "-days", "9", "-subj", "/CN=Authority"));
         request.addAll(NEW_KEY);
         request.addAll(List.of("-keyout", file("ca.key"), "-out", file("ca.crt")));

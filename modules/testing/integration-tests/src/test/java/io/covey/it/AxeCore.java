@@ -9,8 +9,7 @@ import org.openqa.selenium.JavascriptExecutor;
 
 /** Runs axe-core's default accessibility rules. Unlike {@code AxeBuilder}, it loads the script only once per page load. */
 public final class AxeCore {
-    private static final String RUN =
-            """
+    private static final String RUN = """
             return axe.run({resultTypes: ['violations']}).then(({violations}) => violations.flatMap(
                 (rule) => rule.nodes.map((node) => `${rule.id} at ${node.target}: ${node.failureSummary}`)));
             """;

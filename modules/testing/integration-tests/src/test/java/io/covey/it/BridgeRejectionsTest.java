@@ -62,8 +62,9 @@ class BridgeRejectionsTest {
             start(mosquitto.port(), "bridges.hub.protocol=" + protocol, "bridges.hub.retry-max=1");
             Wire reader = there.client("reader").subscribe("x/#", 1);
             here.client("p").publish("x/large", large, 1).publish("x/a", "1", 1).publish("x/a", "2", 1);
-            Waiting.until("it is dead-lettered", () -> node.get("/metrics")
-                    .contains("covey_bridge_dead_letters{bridge=\"hub\"} 1.0"));
+            Waiting.until(
+                    "it is dead-lettered",
+                    () -> node.get("/metrics").contains("covey_bridge_dead_letters{bridge=\"hub\"} 1.0"));
             reader.receive("x/a", "1");
             reader.receive("x/a", "2");
             reader.quiet();
@@ -73,8 +74,9 @@ class BridgeRejectionsTest {
 
             // The replay waits in the bridge's queue until a Mosquitto without the limit is there.
             mosquitto.stop();
-            Waiting.until("the bridge is down", () -> node.get("/metrics")
-                    .contains("covey_bridge_connected{bridge=\"hub\"} 0.0"));
+            Waiting.until(
+                    "the bridge is down",
+                    () -> node.get("/metrics").contains("covey_bridge_connected{bridge=\"hub\"} 0.0"));
             node.post(DEAD_LETTERS + "/actions", "{\"action\":\"move\",\"to\":\"$bridge/hub\"}");
             node.freeze();
             Path configuration = directory.resolve("mosquitto.conf");
@@ -82,8 +84,9 @@ class BridgeRejectionsTest {
             mosquitto.restart();
             Wire second = there.client("second").subscribe("x/#", 1);
             node.thaw();
-            Waiting.until("the bridge is back", () -> node.get("/metrics")
-                    .contains("covey_bridge_connected{bridge=\"hub\"} 1.0"));
+            Waiting.until(
+                    "the bridge is back",
+                    () -> node.get("/metrics").contains("covey_bridge_connected{bridge=\"hub\"} 1.0"));
             second.receive("x/large", large);
         }
     }

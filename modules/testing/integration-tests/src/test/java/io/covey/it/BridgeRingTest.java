@@ -46,8 +46,9 @@ class BridgeRingTest {
         }
         for (NodeProcess node : nodes) {
             node.awaitReady();
-            Waiting.until("the bridge is connected", () -> node.get("/metrics")
-                    .contains("covey_bridge_connected{bridge=\"next\"} 1.0"));
+            Waiting.until(
+                    "the bridge is connected",
+                    () -> node.get("/metrics").contains("covey_bridge_connected{bridge=\"next\"} 1.0"));
         }
     }
 

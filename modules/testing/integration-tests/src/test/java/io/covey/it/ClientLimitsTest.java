@@ -109,8 +109,9 @@ class ClientLimitsTest {
                 socket.close();
             }
         }
-        Waiting.untilDone("the address has room again", () -> assertThat(logIn(address, "one-more", "secret"))
-                .isEqualTo(ACCEPTED));
+        Waiting.untilDone(
+                "the address has room again",
+                () -> assertThat(logIn(address, "one-more", "secret")).isEqualTo(ACCEPTED));
     }
 
     @Test
@@ -125,8 +126,9 @@ class ClientLimitsTest {
             assertThat(code).isEqualTo(-1);
         });
         assertThat(logIn(OTHERS, "no-guess", "secret")).isEqualTo(ACCEPTED);
-        Waiting.untilDone("the wait ends", () -> assertThat(logIn(address, "right", "secret"))
-                .isEqualTo(ACCEPTED));
+        Waiting.untilDone(
+                "the wait ends",
+                () -> assertThat(logIn(address, "right", "secret")).isEqualTo(ACCEPTED));
     }
 
     /** Publishes messages of QoS 1 without waiting for their acknowledgements. */

@@ -149,8 +149,9 @@ class ClusterStoriesTest {
     }
 
     private static void verify(Library library, Subscriber subscriber, List<String> expected) throws Exception {
-        Waiting.until(library + " has everything", () -> payloads(subscriber.client(), 0)
-                .containsAll(expected));
+        Waiting.until(
+                library + " has everything",
+                () -> payloads(subscriber.client(), 0).containsAll(expected));
         // [MQTT-4.6.0-5] Libraries hand on QoS 2 later than QoS 1, so each has an order of its own.
         for (int qos = 1; qos <= 2; qos++) {
             int first = qos - 1;

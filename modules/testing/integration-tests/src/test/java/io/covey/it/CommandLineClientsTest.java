@@ -36,12 +36,11 @@ class CommandLineClientsTest {
     }
 
     private static Process start(Mqtt mqtt, String program, String... arguments) throws IOException {
-        String version =
-                switch (mqtt) {
-                    case V31 -> "mqttv31";
-                    case V311 -> "mqttv311";
-                    case V5 -> "mqttv5";
-                };
+        String version = switch (mqtt) {
+            case V31 -> "mqttv31";
+            case V311 -> "mqttv311";
+            case V5 -> "mqttv5";
+        };
         List<String> command =
                 new ArrayList<>(List.of(program, "-p", Integer.toString(node.mqttPort()), "-V", version));
         command.addAll(List.of(arguments));
@@ -99,9 +98,11 @@ class CommandLineClientsTest {
     void theBrokerTellsOfItselfBelowSys(Mqtt mqtt) throws Exception {
         String topic = "$SYS/broker/uptime";
         // Told once a second: where that is just as SUBACK is due, and before the first time, no older one comes first.
-        Waiting.untilDone("the retained message, and then each new one", () -> assertThat(
-                        run(mqtt, "mosquitto_sub", "-t", topic, "-q", "2", "-C", "3", "-W", "50", "-F", "%r %q %t"))
-                .containsExactly("1 0 " + topic, "0 0 " + topic, "0 0 " + topic));
+        Waiting.untilDone(
+                "the retained message, and then each new one",
+                () -> assertThat(run(
+                                mqtt, "mosquitto_sub", "-t", topic, "-q", "2", "-C", "3", "-W", "50", "-F", "%r %q %t"))
+                        .containsExactly("1 0 " + topic, "0 0 " + topic, "0 0 " + topic));
         assertThat(run(mqtt, "mosquitto_sub", "-t", "$SYS/cluster/nodes", "-C", "1", "-W", "50"))
                 .containsExactly("1");
         assertThat(run(mqtt, "mosquitto_sub", "-t", "$SYS/broker/version", "-C", "1", "-W", "50"))

@@ -50,9 +50,11 @@ final class ConnectCases {
     }
 
     private void accepted(Set<Mqtt> versions, String clause, String question, Mistake variant) {
-        cases.add(versions, clause, "CONNECT is accepted: " + question, probe -> probe.accepted(
-                        variant.make(probe.connect("c")))
-                .quiet());
+        cases.add(
+                versions,
+                clause,
+                "CONNECT is accepted: " + question,
+                probe -> probe.accepted(variant.make(probe.connect("c"))).quiet());
     }
 
     private void accepted() {
@@ -64,10 +66,16 @@ final class ConnectCases {
         accepted(Cases.ALL, "3.1.2-23|3.1.2-20", "Keep Alive 65535", connect -> connect.keepAlive(65_535));
         accepted(Cases.ALL, "3.1.2-19|3.1.2-17", "user name", connect -> connect.userName(utf8("u")));
         accepted(Cases.ALL, "3.1.2-19|3.1.2-17", "empty user name", connect -> connect.userName(of()));
-        accepted(Cases.ALL, "3.1.2-21|3.1.2-19", "user name and password", connect -> connect.userName(utf8("u"))
-                .password(of(0, 0xFF, 0xC0)));
-        accepted(Cases.ALL, "3.1.2-21|3.1.2-19", "empty password", connect -> connect.userName(utf8("u"))
-                .password(of()));
+        accepted(
+                Cases.ALL,
+                "3.1.2-21|3.1.2-19",
+                "user name and password",
+                connect -> connect.userName(utf8("u")).password(of(0, 0xFF, 0xC0)));
+        accepted(
+                Cases.ALL,
+                "3.1.2-21|3.1.2-19",
+                "empty password",
+                connect -> connect.userName(utf8("u")).password(of()));
         for (int qos = 0; qos <= 2; qos++) {
             int willQos = qos;
             accepted(
@@ -75,20 +83,27 @@ final class ConnectCases {
                     "3.1.2-14|3.1.2-12",
                     "will at QoS " + qos,
                     connect -> connect.will("w", "", willQos, false));
-            accepted(Cases.ALL, "3.1.2-17|3.1.2-15", "will at QoS " + qos + ", everything set", connect -> connect.will(
-                            "covey-probe/never", "x", willQos, false)
-                    .userName(utf8("u"))
-                    .password(utf8("p")));
+            accepted(
+                    Cases.ALL,
+                    "3.1.2-17|3.1.2-15",
+                    "will at QoS " + qos + ", everything set",
+                    connect -> connect.will("covey-probe/never", "x", willQos, false)
+                            .userName(utf8("u"))
+                            .password(utf8("p")));
         }
-        cases.v5("3.1.2.9", "CONNECT is accepted: password without user name", probe -> probe.accepted(
-                        probe.connect("c").password(utf8("p")))
-                .quiet());
-        cases.v31("3.1 CONNECT", "CONNECT is accepted: User Name flag without the string", probe -> probe.accepted(
-                        probe.connect("c").setFlags(0x80))
-                .quiet());
-        cases.v31("3.1 CONNECT", "CONNECT is accepted: Password flag without the string", probe -> probe.accepted(
-                        probe.connect("c").userName(utf8("u")).setFlags(0x40))
-                .quiet());
+        cases.v5(
+                "3.1.2.9",
+                "CONNECT is accepted: password without user name",
+                probe -> probe.accepted(probe.connect("c").password(utf8("p"))).quiet());
+        cases.v31(
+                "3.1 CONNECT",
+                "CONNECT is accepted: User Name flag without the string",
+                probe -> probe.accepted(probe.connect("c").setFlags(0x80)).quiet());
+        cases.v31(
+                "3.1 CONNECT",
+                "CONNECT is accepted: Password flag without the string",
+                probe -> probe.accepted(probe.connect("c").userName(utf8("u")).setFlags(0x40))
+                        .quiet());
     }
 
     private void flags() {
@@ -105,21 +120,31 @@ final class ConnectCases {
 
     private void payload() {
         refused(Cases.ALL, "3.1.2-9", "Will Flag without will", connect -> connect.setFlags(0x04));
-        refused(Cases.OASIS, "3.1.2-11", "will without Will Flag", connect -> connect.will("w", "x", 0, false)
-                .clearFlags(0x04));
+        refused(
+                Cases.OASIS,
+                "3.1.2-11",
+                "will without Will Flag",
+                connect -> connect.will("w", "x", 0, false).clearFlags(0x04));
         refused(
                 Cases.OASIS,
                 "3.1.2-19|3.1.2-17",
                 "User Name Flag without user name",
                 connect -> connect.setFlags(0x80));
-        refused(Cases.OASIS, "3.1.2-21|3.1.2-19", "Password Flag without password", connect -> connect.userName(
-                        utf8("u"))
-                .setFlags(0x40));
-        refused(Cases.OASIS, "3.1.2-18|3.1.2-16", "user name without its flag", connect -> connect.userName(utf8("u"))
-                .clearFlags(0x80));
-        refused(Cases.OASIS, "3.1.2-20|3.1.2-18", "password without its flag", connect -> connect.userName(utf8("u"))
-                .password(utf8("p"))
-                .clearFlags(0x40));
+        refused(
+                Cases.OASIS,
+                "3.1.2-21|3.1.2-19",
+                "Password Flag without password",
+                connect -> connect.userName(utf8("u")).setFlags(0x40));
+        refused(
+                Cases.OASIS,
+                "3.1.2-18|3.1.2-16",
+                "user name without its flag",
+                connect -> connect.userName(utf8("u")).clearFlags(0x80));
+        refused(
+                Cases.OASIS,
+                "3.1.2-20|3.1.2-18",
+                "password without its flag",
+                connect -> connect.userName(utf8("u")).password(utf8("p")).clearFlags(0x40));
         refused(Cases.OASIS, "3.1.4-1", "one byte after the payload", connect -> connect.surplus(of(0)));
         refused(Cases.OASIS, "3.1.4-1", "many bytes after the payload", connect -> connect.surplus(new byte[500]));
         refused(
@@ -146,15 +171,24 @@ final class ConnectCases {
                 probe.open().send(packet(0x10, cut(head, head.length - cut))).connectRefused(WRONG);
             });
         }
-        cases.oasis("3.1.3-3", "CONNECT is refused: no payload", probe -> probe.open()
-                .send(packet(0x10, probe.connect("c").head()))
-                .connectRefused(WRONG));
-        cases.oasis("3.1.3-3", "CONNECT is refused: half a length of the client id", probe -> probe.open()
-                .send(packet(0x10, probe.connect("c").head(), of(0)))
-                .connectRefused(WRONG));
-        cases.oasis("3.1.3-3", "CONNECT is refused: client id longer than the packet", probe -> probe.open()
-                .send(packet(0x10, probe.connect("c").head(), of(0, 9, 'a')))
-                .connectRefused(WRONG));
+        cases.oasis(
+                "3.1.3-3",
+                "CONNECT is refused: no payload",
+                probe -> probe.open()
+                        .send(packet(0x10, probe.connect("c").head()))
+                        .connectRefused(WRONG));
+        cases.oasis(
+                "3.1.3-3",
+                "CONNECT is refused: half a length of the client id",
+                probe -> probe.open()
+                        .send(packet(0x10, probe.connect("c").head(), of(0)))
+                        .connectRefused(WRONG));
+        cases.oasis(
+                "3.1.3-3",
+                "CONNECT is refused: client id longer than the packet",
+                probe -> probe.open()
+                        .send(packet(0x10, probe.connect("c").head(), of(0, 9, 'a')))
+                        .connectRefused(WRONG));
         byte[] full = new ConnectBytes(Mqtt.V311, "id")
                 .will("w", "x", 0, false)
                 .userName(utf8("u"))
@@ -191,12 +225,16 @@ final class ConnectCases {
             assertThat(wire.next(Packet.CONNACK).raw()).isEqualTo(hex("20 02 00 01"));
             wire.closed();
         });
-        cases.v311("bridges", "level 0x84 is MQTT 3.1.1 for a bridge", probe -> probe.accepted(
-                        probe.connect("c").protocol("MQTT", 0x84))
-                .quiet());
-        cases.v31("bridges", "level 0x83 is MQTT 3.1 for a bridge", probe -> probe.accepted(
-                        probe.connect("c").protocol("MQIsdp", 0x83))
-                .quiet());
+        cases.v311(
+                "bridges",
+                "level 0x84 is MQTT 3.1.1 for a bridge",
+                probe -> probe.accepted(probe.connect("c").protocol("MQTT", 0x84))
+                        .quiet());
+        cases.v31(
+                "bridges",
+                "level 0x83 is MQTT 3.1 for a bridge",
+                probe -> probe.accepted(probe.connect("c").protocol("MQIsdp", 0x83))
+                        .quiet());
     }
 
     /** Closed, perhaps after a CONNACK that says why, in the old form or in the new one. */
@@ -248,9 +286,13 @@ final class ConnectCases {
             wire.disconnect();
             probe.accepted(probe.connect("c").clientIdBytes(utf8(id)).resume(), true);
         });
-        cases.v5("3.2.2.3.7", "no client id is assigned to who brings one", probe -> assertThat(
-                        probe.send(probe.connect("c")).next(Packet.CONNACK).has(Prop.ASSIGNED_CLIENT_ID))
-                .isFalse());
+        cases.v5(
+                "3.2.2.3.7",
+                "no client id is assigned to who brings one",
+                probe -> assertThat(probe.send(probe.connect("c"))
+                                .next(Packet.CONNACK)
+                                .has(Prop.ASSIGNED_CLIENT_ID))
+                        .isFalse());
     }
 
     /** What is no UTF-8 Encoded String. */
@@ -323,10 +365,10 @@ final class ConnectCases {
         first.put("AUTH", hex("F0 00"));
         first.put("type 0", hex("00 00"));
         first.put("an HTTP request", utf8("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n"));
-        first.forEach(
-                (what, bytes) -> cases.v311("3.1.0-1", "closed when " + what + " comes first", probe -> probe.open()
-                        .sendToTheDeaf(bytes)
-                        .closed()));
+        first.forEach((what, bytes) -> cases.v311(
+                "3.1.0-1",
+                "closed when " + what + " comes first",
+                probe -> probe.open().sendToTheDeaf(bytes).closed()));
         cases.oasis("3.1.4-5|3.1.4-6", "nothing after a refused CONNECT is worked on", probe -> {
             Wire watcher = probe.client("w").subscribe(probe.topic("#"), 0);
             Wire refused = probe.open();

@@ -49,15 +49,19 @@ final class ConnectPropertyCases {
     }
 
     private void refused(String clause, String question, byte[] property, Integer... codes) {
-        cases.v5(clause, "CONNECT is refused: " + question, probe -> probe.send(
-                        probe.connect("c").with(property))
-                .connectRefused(codes.length == 0 ? WRONG : codes));
+        cases.v5(
+                clause,
+                "CONNECT is refused: " + question,
+                probe -> probe.send(probe.connect("c").with(property))
+                        .connectRefused(codes.length == 0 ? WRONG : codes));
     }
 
     private void willRefused(String clause, String question, byte[] property, Integer... codes) {
-        cases.v5(clause, "CONNECT is refused: " + question + " in the will", probe -> probe.send(
-                        probe.connect("c").will(probe.topic("w"), "x", 0, false, property))
-                .connectRefused(codes.length == 0 ? WRONG : codes));
+        cases.v5(
+                clause,
+                "CONNECT is refused: " + question + " in the will",
+                probe -> probe.send(probe.connect("c").will(probe.topic("w"), "x", 0, false, property))
+                        .connectRefused(codes.length == 0 ? WRONG : codes));
     }
 
     private void oneByOne() {
@@ -72,16 +76,20 @@ final class ConnectPropertyCases {
                 refused("3.1.2.11", name + " twice", join(once, example), WRONG);
             }
             if (OF_CONNECT.contains(id) && !authentication) {
-                cases.v5("3.1.2.11", "CONNECT is accepted: " + name, probe -> probe.accepted(
-                                probe.connect("c").with(example, repeatable ? example : of()))
-                        .quiet());
+                cases.v5(
+                        "3.1.2.11",
+                        "CONNECT is accepted: " + name,
+                        probe -> probe.accepted(probe.connect("c").with(example, repeatable ? example : of()))
+                                .quiet());
             }
             if (!OF_WILL.contains(id)) {
                 willRefused("2.2.2.2", name + " belongs elsewhere", example, WRONG);
             } else {
-                cases.v5("3.1.3.2", "CONNECT is accepted: " + name + " in the will", probe -> probe.accepted(
-                                probe.connect("c").will(probe.topic("w"), "x", 0, false, example))
-                        .quiet());
+                cases.v5(
+                        "3.1.3.2",
+                        "CONNECT is accepted: " + name + " in the will",
+                        probe -> probe.accepted(probe.connect("c").will(probe.topic("w"), "x", 0, false, example))
+                                .quiet());
                 if (!repeatable) {
                     willRefused("3.1.3.2", name + " twice", join(example, example), WRONG);
                 }
@@ -197,9 +205,10 @@ final class ConnectPropertyCases {
                 wire.awaitEnd();
             });
         }
-        cases.v5("3.2.0-2", "one CONNACK, and nothing without being asked", probe -> probe.client("c")
-                .quiet()
-                .quiet());
+        cases.v5(
+                "3.2.0-2",
+                "one CONNACK, and nothing without being asked",
+                probe -> probe.client("c").quiet().quiet());
         cases.v5("3.1.3-8", "a client id of 65535 bytes is accepted or refused in form", probe -> {
             Wire wire = probe.send(probe.connect("c").clientIdBytes(utf8("x".repeat(65_535))));
             Packet connack = wire.next(Packet.CONNACK);

@@ -104,9 +104,11 @@ public final class DashboardBrowser implements AutoCloseable {
 
     /** The first element that a selector finds, once it is there. */
     public WebElement find(String selector) {
-        return until("no " + selector, () -> driver.findElements(By.cssSelector(selector)).stream()
-                .findFirst()
-                .orElse(null));
+        return until(
+                "no " + selector,
+                () -> driver.findElements(By.cssSelector(selector)).stream()
+                        .findFirst()
+                        .orElse(null));
     }
 
     /** Waits for a text in the page. */
@@ -121,10 +123,13 @@ public final class DashboardBrowser implements AutoCloseable {
 
     /** The link or button with this text. */
     public WebElement named(String text) {
-        return until("no link or button '" + text + "'", () -> driver.findElements(By.cssSelector("a, button")).stream()
-                .filter(each -> each.isDisplayed() && each.getText().strip().equals(text))
-                .findFirst()
-                .orElse(null));
+        return until(
+                "no link or button '" + text + "'",
+                () -> driver.findElements(By.cssSelector("a, button")).stream()
+                        .filter(each ->
+                                each.isDisplayed() && each.getText().strip().equals(text))
+                        .findFirst()
+                        .orElse(null));
     }
 
     /** The link with this text in the notice that says something. */
@@ -139,11 +144,14 @@ public final class DashboardBrowser implements AutoCloseable {
     }
 
     public void type(String label, String text) {
-        WebElement field = until("no field '" + label + "'", () -> driver.findElements(By.cssSelector("label")).stream()
-                .filter(each -> each.isDisplayed() && each.getText().strip().startsWith(label))
-                .flatMap(each -> each.findElements(By.cssSelector("input, textarea")).stream())
-                .findFirst()
-                .orElse(null));
+        WebElement field = until(
+                "no field '" + label + "'",
+                () -> driver.findElements(By.cssSelector("label")).stream()
+                        .filter(each ->
+                                each.isDisplayed() && each.getText().strip().startsWith(label))
+                        .flatMap(each -> each.findElements(By.cssSelector("input, textarea")).stream())
+                        .findFirst()
+                        .orElse(null));
         field.clear();
         field.sendKeys(text);
     }

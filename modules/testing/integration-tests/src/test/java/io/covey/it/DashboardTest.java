@@ -176,9 +176,7 @@ class DashboardTest {
     @Test
     @Tag("integrations")
     void theOverviewLeadsToTheDeadLettersOfASink() throws Exception {
-        node.patch(
-                "/api/v1/configuration",
-                """
+        node.patch("/api/v1/configuration", """
                 {"sinks.rooms.type": "republish", "sinks.rooms.topics": "rooms", "sinks.rooms.topic": "${payload.room}"}
                 """);
         try (MqttClient sensor = client("roomless")) {
@@ -196,9 +194,7 @@ class DashboardTest {
     @Test
     @Tag("integrations")
     void aTraceShowsTheStepsAtASink() throws Exception {
-        node.patch(
-                "/api/v1/configuration",
-                """
+        node.patch("/api/v1/configuration", """
                 {"sinks.hot.type": "republish", "sinks.hot.topic": "alarm",
                  "sinks.hot.sql": "SELECT * FROM \\"oven\\" WHERE payload.t > 80"}
                 """);

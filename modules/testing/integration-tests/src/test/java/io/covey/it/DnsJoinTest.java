@@ -50,8 +50,9 @@ class DnsJoinTest {
                 nodes.add(start(node, List.of()));
             }
             for (NodeProcess node : nodes) {
-                Waiting.untilDone("it says what it waits for", () -> assertThat(node.get("/health/started"))
-                        .contains("resolving the other nodes"));
+                Waiting.untilDone(
+                        "it says what it waits for",
+                        () -> assertThat(node.get("/health/started")).contains("resolving the other nodes"));
                 assertThat(node.get("/health/live")).contains("\"live\" : true");
                 assertThat(node.get("/health/ready")).contains("\"ready\" : false");
                 assertThat(node.get("/metrics")).contains("covey_ready 0");

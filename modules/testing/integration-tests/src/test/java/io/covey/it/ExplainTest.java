@@ -76,7 +76,8 @@ class ExplainTest {
     private String verdict(String code, String role, String topic) throws InterruptedException {
         String query = "client=" + probe.id(role) + "&topic=" + URLEncoder.encode(topic, StandardCharsets.UTF_8);
         Waiting.untilDone(
-                code, () -> assertThat(explain(query).getJsonObject("verdict").getString("code"))
+                code,
+                () -> assertThat(explain(query).getJsonObject("verdict").getString("code"))
                         .isEqualTo(code));
         return explain(query).getJsonObject("verdict").getString("text");
     }
@@ -191,10 +192,12 @@ class ExplainTest {
         ConnectBytes absent = probe.connect(Mqtt.V5, "absent").persistent();
         probe.accepted(absent).subscribe(topic, 1).disconnect();
         writer.publish(topic, "brief", 1, Prop.messageExpiry(1));
-        Waiting.untilDone("it expires", () -> assertThat(explain("client=" + probe.id("absent"))
-                        .getJsonArray("steps")
-                        .encode())
-                .contains("\"expired\""));
+        Waiting.untilDone(
+                "it expires",
+                () -> assertThat(explain("client=" + probe.id("absent"))
+                                .getJsonArray("steps")
+                                .encode())
+                        .contains("\"expired\""));
         verdict("away", "absent", topic);
         probe.accepted(absent, true);
         assertThat(verdict("expired", "absent", topic)).startsWith("1 messages for");

@@ -25,8 +25,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("faults")
 class FailedSyncTest {
     /** Fails a sync of a log segment while there is a file "always", and one for a file "once", which it removes. */
-    private static final String LIBRARY =
-            """
+    private static final String LIBRARY = """
             #define _GNU_SOURCE
             #include <dlfcn.h>
             #include <errno.h>

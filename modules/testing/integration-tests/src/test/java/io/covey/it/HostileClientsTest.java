@@ -34,8 +34,7 @@ class HostileClientsTest {
     /** Of "secret", by crypt(3) of libxcrypt. */
     private static final String HASH = "$2y$05$eRgrOkpD2kDrgzl67BGJzutBPk.PNUUtqMGCFFK8b0Y.vHR6jxQ4S";
 
-    private static final String UPGRADE =
-            """
+    private static final String UPGRADE = """
             GET /mqtt HTTP/1.1
             Host: localhost
             Upgrade: websocket
@@ -44,8 +43,7 @@ class HostileClientsTest {
             Sec-WebSocket-Version: 13
             Sec-WebSocket-Protocol: mqtt
 
-            """
-                    .replace("\n", "\r\n");
+            """.replace("\n", "\r\n");
 
     @TempDir
     Path directory;

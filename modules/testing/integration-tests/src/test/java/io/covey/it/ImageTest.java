@@ -90,8 +90,9 @@ class ImageTest {
                 docker("x", "-v", file + ":/etc/p", NodeImage.name(), "passwd", "/etc/p", user, "--password-stdin");
             }
             assertThat(Files.readAllLines(file))
-                    .satisfiesExactly(line -> assertThat(line).startsWith("anna:"), line -> assertThat(line)
-                            .startsWith("ben:"));
+                    .satisfiesExactly(
+                            line -> assertThat(line).startsWith("anna:"),
+                            line -> assertThat(line).startsWith("ben:"));
         } finally {
             Files.delete(file);
         }

@@ -18,7 +18,11 @@ abstract class LibraryClient implements Closeable {
      * @param willTopic null for no will
      */
     record Setup(
-            int port, String clientId, boolean clean, @Nullable Long sessionExpirySeconds, @Nullable String willTopic) {
+            int port,
+            String clientId,
+            boolean clean,
+            @Nullable Long sessionExpirySeconds,
+            @Nullable String willTopic) {
         static Setup clean(int port, String clientId) {
             return new Setup(port, clientId, true, null, null);
         }

@@ -125,8 +125,9 @@ class LibraryStoriesTest {
             assertThat(tap.faults()).isEmpty();
 
             // The application gets all: at QoS 2 once, at QoS 1 perhaps twice where the acknowledgement was lost.
-            Waiting.until("everything arrived", () -> payloads(new ArrayList<>(client.messages()))
-                    .containsAll(expected));
+            Waiting.until(
+                    "everything arrived",
+                    () -> payloads(new ArrayList<>(client.messages())).containsAll(expected));
             List<String> atTwo = client.messages().stream()
                     .filter(message -> message.qos() == 2)
                     .map(Arrived::payload)

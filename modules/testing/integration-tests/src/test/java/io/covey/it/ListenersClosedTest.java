@@ -51,10 +51,12 @@ class ListenersClosedTest {
             cluster.awaitReady();
             assertThat(joining.acceptsConnections()).isTrue();
             // The node that came last may still be moving partitions.
-            Waiting.untilDone("all conditions are met", () -> assertThat(joining.conditions())
-                    .isNotEmpty()
-                    .allSatisfy((name, condition) ->
-                            assertThat(condition.met()).as(name).isTrue()));
+            Waiting.untilDone(
+                    "all conditions are met",
+                    () -> assertThat(joining.conditions())
+                            .isNotEmpty()
+                            .allSatisfy((name, condition) ->
+                                    assertThat(condition.met()).as(name).isTrue()));
             try (Probe there = cluster.probe(1, Mqtt.V5)) {
                 there.client("publisher").publish(probe.topic("a"), "kept", 1);
                 Wire found = probe.accepted(probe.connect("kept").persistent(), true);

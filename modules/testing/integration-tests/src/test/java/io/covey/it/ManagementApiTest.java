@@ -145,8 +145,7 @@ class ManagementApiTest {
 
     @Test
     void changesAndErrorsMatchTheDocument() {
-        String requests =
-                """
+        String requests = """
                 200 PUT /roles/schema {"rules": ["allow all #"]}
                 200 PUT /users/schema {"password": "secret", "roles": ["schema"]}
                 200 POST /users/import {"passwordFile": "# no users"}
@@ -320,8 +319,9 @@ class ManagementApiTest {
                 .isEqualTo(4);
         JsonObject result = ask(1, "POST", all + "false", unsubscribe.encode());
         assertThat(result.getInteger("done")).isEqualTo(3);
-        assertThat(rows(result, "failed")).singleElement().satisfies(each -> assertThat(each.getString("error"))
-                .contains("no such subscription"));
+        assertThat(rows(result, "failed"))
+                .singleElement()
+                .satisfies(each -> assertThat(each.getString("error")).contains("no such subscription"));
         writer.publish(topic, "too late", 1);
         brief.quiet();
         assertThat(send(

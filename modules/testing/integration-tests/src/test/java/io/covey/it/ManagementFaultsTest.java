@@ -128,10 +128,11 @@ class ManagementFaultsTest {
                 assertThat(verdicts).isSubsetOf("node_silent", "session_unknown", "away");
 
                 cluster.node(0).kill();
-                Waiting.until("it is gone", () -> new JsonObject(
-                                cluster.node(1).get("/api/v1/clients?clientId=" + clientIds.get(0)))
-                        .encode()
-                        .contains("\"away\""));
+                Waiting.until(
+                        "it is gone",
+                        () -> new JsonObject(cluster.node(1).get("/api/v1/clients?clientId=" + clientIds.get(0)))
+                                .encode()
+                                .contains("\"away\""));
                 assertThat(cluster.node(1).patch("/api/v1/configuration", "{\"log.level\": \"info\"}"))
                         .contains("\"nodes\" : [ \"node1\" ]");
                 writer.publish(topic, "after", 0);

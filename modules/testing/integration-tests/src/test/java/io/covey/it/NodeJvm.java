@@ -4,13 +4,11 @@ import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 
 /** The JVM of a {@link NodeProcess}: the one in {@code TEST_NODE_JAVA_HOME}, or else that of the tests. */
 public record NodeJvm(Path home, int version) {
-    
 
     /** Returns the JVM that runs the tests. */
     public static NodeJvm ofTests() {
@@ -31,8 +29,11 @@ public record NodeJvm(Path home, int version) {
         return new NodeJvm(Path.of(home), Runtime.Version.parse(version).feature());
     }
 
-/** Returns the executable, with the options that bin/covey also adds. */
-List<String> command() {
-return List.of(home.resolve("bin/java").toString(), "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
-}
+    /** Returns the executable, with the options that bin/covey also adds. */
+    List<String> command() {
+        return List.of(
+                home.resolve("bin/java").toString(),
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow");
+    }
 }

@@ -201,9 +201,10 @@ public final class NumberedTraffic implements AutoCloseable {
         System.out.println(tally);
         assertThat(tally.faults()).as("lost, twice, out of order, or not MQTT").isEmpty();
         assertThat(tally.isKept()).as("promises kept: " + tally).isTrue();
-        assertThat(publishers).allSatisfy(publisher -> assertThat(publisher.acknowledgedCount())
-                .as("publishes of " + publisher.clientId)
-                .isGreaterThanOrEqualTo(acknowledgedMin));
+        assertThat(publishers)
+                .allSatisfy(publisher -> assertThat(publisher.acknowledgedCount())
+                        .as("publishes of " + publisher.clientId)
+                        .isGreaterThanOrEqualTo(acknowledgedMin));
     }
 
     /** Ends the publishing and waits for what is on its way; what became of everything. */

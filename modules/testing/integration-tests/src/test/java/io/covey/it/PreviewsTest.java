@@ -179,8 +179,9 @@ class PreviewsTest {
         assertThat(one.post("/api/v1/clients/actions?clientId=pu-*&dryRun=true", "{\"action\": \"delete\"}"))
                 .contains("\"messages\" : 4");
         assertThat(covey(0, one, "kick pu-1 --delete")).contains("(0 messages)");
-        Waiting.until("one member is left", () -> one.get("/api/v1/subscriptions/groups?contains=pu/pu")
-                .contains("\"members\" : 1"));
+        Waiting.until(
+                "one member is left",
+                () -> one.get("/api/v1/subscriptions/groups?contains=pu/pu").contains("\"members\" : 1"));
         assertThat(count(preview("client pu-2 --unsubscribe $share/pu/pu"), "messages"))
                 .isEqualTo(4);
         assertThat(count(preview("kick pu-2 --delete"), "messages")).isEqualTo(4);
@@ -317,9 +318,10 @@ class PreviewsTest {
 
         rejectJobs("pj", 10);
 
-        Waiting.untilDone("the drops are counted", () -> assertThat(
-                        new JsonObject(other.get("/api/v1/subscriptions/drops")).encode())
-                .containsPattern("\\$share/pj/pj[^}]*\"dropped\":10}"));
+        Waiting.untilDone(
+                "the drops are counted",
+                () -> assertThat(new JsonObject(other.get("/api/v1/subscriptions/drops")).encode())
+                        .containsPattern("\\$share/pj/pj[^}]*\"dropped\":10}"));
         assertThat(one.log()).contains("reason=member_rejected");
         covey(0, one, "groups delete pj --force");
     }

@@ -76,9 +76,7 @@ class ProxyProtocolTest {
         Path both = Files.writeString(
                 directory.resolve("both.pem"),
                 Files.readString(certificate) + Files.readString(directory.resolve("key.pem")));
-        Path configuration = Files.writeString(
-                directory.resolve("haproxy.cfg"),
-                """
+        Path configuration = Files.writeString(directory.resolve("haproxy.cfg"), """
                 defaults
                   mode tcp
                   timeout connect 5s
@@ -96,18 +94,8 @@ class ProxyProtocolTest {
                 listen ends-tls
                   bind 127.0.0.1:%d ssl crt %s ca-file %s verify required
                   server node 127.0.0.1:%d send-proxy-v2-ssl-cn
-                """
-                        .formatted(
-                                ports[3],
-                                ports[0],
-                                ports[4],
-                                ports[0],
-                                ports[5],
-                                ports[2],
-                                ports[7],
-                                both,
-                                certificate,
-                                ports[6]));
+                """.formatted(
+                ports[3], ports[0], ports[4], ports[0], ports[5], ports[2], ports[7], both, certificate, ports[6]));
         proxy = new ProcessBuilder("haproxy", "-db", "-f", configuration.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("haproxy.log").toFile())
@@ -178,9 +166,10 @@ class ProxyProtocolTest {
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         try {
-            Waiting.untilDone("the node tells who the client is", () -> assertThat(
-                            node.get("/api/v1/sessions/" + id) + node.get("/api/v1/clients/" + id))
-                    .contains(told));
+            Waiting.untilDone(
+                    "the node tells who the client is",
+                    () -> assertThat(node.get("/api/v1/sessions/" + id) + node.get("/api/v1/clients/" + id))
+                            .contains(told));
         } finally {
             client.destroyForcibly().waitFor();
         }

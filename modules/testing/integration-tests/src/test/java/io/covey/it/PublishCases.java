@@ -58,9 +58,12 @@ final class PublishCases {
     }
 
     private void acknowledgements() {
-        cases.all("3.3.4-1", "QoS 0 is not acknowledged", probe -> probe.client("c")
-                .send(probe.make.publish(probe.topic("a"), "x", 0, 0))
-                .quiet());
+        cases.all(
+                "3.3.4-1",
+                "QoS 0 is not acknowledged",
+                probe -> probe.client("c")
+                        .send(probe.make.publish(probe.topic("a"), "x", 0, 0))
+                        .quiet());
         for (int id : new int[] {1, 255, 256, 32_768, 65_535}) {
             cases.all("2.3.1-6|2.2.1-5", "QoS 1 with Packet Identifier " + id + " gets PUBACK", probe -> {
                 Wire wire = probe.client("c");
@@ -201,13 +204,17 @@ final class PublishCases {
             wire.send(probe.make.acknowledge(Packet.PUBCOMP, 77, 0x92));
             wire.quiet();
         });
-        cases.v5("4.3.3-4", "a negative PUBREC for an unknown identifier gets no PUBREL", probe -> probe.client("c")
-                .send(probe.make.acknowledge(Packet.PUBREC, 77, 0x80))
-                .quiet());
+        cases.v5(
+                "4.3.3-4",
+                "a negative PUBREC for an unknown identifier gets no PUBREL",
+                probe -> probe.client("c")
+                        .send(probe.make.acknowledge(Packet.PUBREC, 77, 0x80))
+                        .quiet());
         for (int type : new int[] {Packet.PUBACK, Packet.PUBCOMP}) {
             cases.all(
-                    "4.8.0|4.13", Packet.name(type) + " for an unknown identifier does no harm", probe -> probe.client(
-                                    "c")
+                    "4.8.0|4.13",
+                    Packet.name(type) + " for an unknown identifier does no harm",
+                    probe -> probe.client("c")
                             .send(probe.make.acknowledge(type, 77))
                             .quiet());
         }

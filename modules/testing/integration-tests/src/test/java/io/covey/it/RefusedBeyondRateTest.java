@@ -83,8 +83,10 @@ class RefusedBeyondRateTest {
         try (Wire wire = connected(Mqtt.V5, "careless")) {
             flood(wire, 0);
 
-            Waiting.untilDone("the drops are counted", () -> assertThat(node.get("/metrics"))
-                    .containsPattern("mqtt_messages_dropped_total\\{reason=\"publish_rate\"} [1-9]"));
+            Waiting.untilDone(
+                    "the drops are counted",
+                    () -> assertThat(node.get("/metrics"))
+                            .containsPattern("mqtt_messages_dropped_total\\{reason=\"publish_rate\"} [1-9]"));
         }
     }
 

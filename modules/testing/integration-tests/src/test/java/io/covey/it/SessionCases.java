@@ -262,9 +262,10 @@ final class SessionCases {
     }
 
     private void disconnect() {
-        cases.all("3.14.4-1|3.14.4-2", "DISCONNECT ends the connection, nothing is answered", probe -> probe.client("c")
-                .send(ClientBytes.DISCONNECT)
-                .closed());
+        cases.all(
+                "3.14.4-1|3.14.4-2",
+                "DISCONNECT ends the connection, nothing is answered",
+                probe -> probe.client("c").send(ClientBytes.DISCONNECT).closed());
         cases.all("3.14.4-1", "what follows DISCONNECT is not worked on", probe -> {
             Wire watcher = probe.client("w").subscribe(probe.topic("a"), 1);
             Wire wire = probe.client("c");
@@ -318,15 +319,21 @@ final class SessionCases {
     }
 
     private void authentication() {
-        cases.v5("4.12.0-1", "an Authentication Method that is not supported is refused with 0x8C", probe -> probe.send(
-                        probe.connect("c").with(Prop.authMethod("no-such-method")))
-                .connectRefused(0x8C, 0x87));
-        cases.v5("4.12.0-1", "the same with Authentication Data", probe -> probe.send(
-                        probe.connect("c").with(Prop.authMethod("no-such-method"), Prop.authData(1, 2)))
-                .connectRefused(0x8C, 0x87));
-        cases.v5("4.12.0-1", "an empty Authentication Method is one that is not supported", probe -> probe.send(
-                        probe.connect("c").with(Prop.authMethod("")))
-                .connectRefused(0x8C, 0x87));
+        cases.v5(
+                "4.12.0-1",
+                "an Authentication Method that is not supported is refused with 0x8C",
+                probe -> probe.send(probe.connect("c").with(Prop.authMethod("no-such-method")))
+                        .connectRefused(0x8C, 0x87));
+        cases.v5(
+                "4.12.0-1",
+                "the same with Authentication Data",
+                probe -> probe.send(probe.connect("c").with(Prop.authMethod("no-such-method"), Prop.authData(1, 2)))
+                        .connectRefused(0x8C, 0x87));
+        cases.v5(
+                "4.12.0-1",
+                "an empty Authentication Method is one that is not supported",
+                probe ->
+                        probe.send(probe.connect("c").with(Prop.authMethod(""))).connectRefused(0x8C, 0x87));
         for (int code : new int[] {0x00, 0x18, 0x19}) {
             cases.v5(
                     "4.12.0-7",

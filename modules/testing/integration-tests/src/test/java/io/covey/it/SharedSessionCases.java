@@ -19,9 +19,13 @@ final class SharedSessionCases {
     }
 
     private void sessions() {
-        cases.v5("3.2.2.3.13", "CONNACK does not deny Shared Subscriptions", probe -> assertThat(
-                        probe.send(probe.connect("c")).next(Packet.CONNACK).number(Prop.SHARED_AVAILABLE, 1))
-                .isEqualTo(1));
+        cases.v5(
+                "3.2.2.3.13",
+                "CONNACK does not deny Shared Subscriptions",
+                probe -> assertThat(probe.send(probe.connect("c"))
+                                .next(Packet.CONNACK)
+                                .number(Prop.SHARED_AVAILABLE, 1))
+                        .isEqualTo(1));
         cases.v5("4.8.2-4", "QoS 2 that was sent is completed with the member when it comes back", probe -> {
             Wire one = probe.accepted(probe.connect("m").persistent()).subscribe(share(probe, "g", "a"), 2);
             Wire writer = probe.client("c").publish(probe.topic("a"), "x", 2);

@@ -16,8 +16,7 @@ import java.util.List;
  * the monotonic clock alone. Wants a C compiler.
  */
 final class ShiftedClock {
-    private static final String LIBRARY =
-            """
+    private static final String LIBRARY = """
             #define _GNU_SOURCE
             #include <dlfcn.h>
             #include <fcntl.h>

@@ -193,8 +193,9 @@ class SignedDevicesStoryTest {
     @Test
     void aWrongSignatureIsRefusedAndTheLogSaysWhy() throws Exception {
         assertThatThrownBy(() -> connect(DEVICE, ACCESS_KEY, signature("GID_other"), new Inbox()))
-                .isInstanceOfSatisfying(MqttSecurityException.class, refused -> assertThat(refused.getReasonCode())
-                        .isEqualTo(NOT_AUTHORIZED));
+                .isInstanceOfSatisfying(
+                        MqttSecurityException.class,
+                        refused -> assertThat(refused.getReasonCode()).isEqualTo(NOT_AUTHORIZED));
 
         assertThat(node.log())
                 .contains("refused a connection: ", "; clientId='" + DEVICE + "'", "the signature does not match");
@@ -226,12 +227,13 @@ class SignedDevicesStoryTest {
                         .topicFilter("c")
                         .applySubscription()
                         .send())
-                .isInstanceOfSatisfying(Mqtt5SubAckException.class, refused -> assertThat(
-                                refused.getMqttMessage().getReasonCodes())
-                        .containsExactly(
-                                Mqtt5SubAckReasonCode.GRANTED_QOS_2,
-                                Mqtt5SubAckReasonCode.GRANTED_QOS_2,
-                                Mqtt5SubAckReasonCode.QUOTA_EXCEEDED));
+                .isInstanceOfSatisfying(
+                        Mqtt5SubAckException.class,
+                        refused -> assertThat(refused.getMqttMessage().getReasonCodes())
+                                .containsExactly(
+                                        Mqtt5SubAckReasonCode.GRANTED_QOS_2,
+                                        Mqtt5SubAckReasonCode.GRANTED_QOS_2,
+                                        Mqtt5SubAckReasonCode.QUOTA_EXCEEDED));
         client.disconnect();
     }
 }

@@ -57,12 +57,18 @@ final class SubscribeCases {
             });
         }
         for (int id : new int[] {1, 256, 65_535}) {
-            cases.all("3.8.4-2", "SUBACK has Packet Identifier " + id, probe -> probe.client("c")
-                    .send(probe.make.subscribe(id, probe.topic("a"), 0))
-                    .next(Packet.SUBACK, id));
-            cases.all("3.10.4-4|3.10.4-5", "UNSUBACK has Packet Identifier " + id, probe -> probe.client("c")
-                    .send(probe.make.unsubscribe(id, probe.topic("a")))
-                    .next(Packet.UNSUBACK, id));
+            cases.all(
+                    "3.8.4-2",
+                    "SUBACK has Packet Identifier " + id,
+                    probe -> probe.client("c")
+                            .send(probe.make.subscribe(id, probe.topic("a"), 0))
+                            .next(Packet.SUBACK, id));
+            cases.all(
+                    "3.10.4-4|3.10.4-5",
+                    "UNSUBACK has Packet Identifier " + id,
+                    probe -> probe.client("c")
+                            .send(probe.make.unsubscribe(id, probe.topic("a")))
+                            .next(Packet.UNSUBACK, id));
         }
         cases.all("3.9.3-1", "codes come in the order of the filters", probe -> {
             byte[] payload = {};

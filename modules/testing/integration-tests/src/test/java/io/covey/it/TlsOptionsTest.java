@@ -159,9 +159,11 @@ class TlsOptionsTest {
                 "m");
         assertThatThrownBy(() -> Authority.run(command)).isInstanceOf(AssertionError.class);
 
-        Waiting.untilDone("the log tells of the client", () -> assertThat(node.log())
-                .containsPattern("refused a connection: the client does not trust the listener's certificate;"
-                        + " address=\\S+ listener=several"));
+        Waiting.untilDone(
+                "the log tells of the client",
+                () -> assertThat(node.log())
+                        .containsPattern("refused a connection: the client does not trust the listener's certificate;"
+                                + " address=\\S+ listener=several"));
     }
 
     @Test
@@ -273,9 +275,12 @@ class TlsOptionsTest {
                 ports[3], "-tls1_2", "-cert", unknown.file("stranger.crt"), "-key", unknown.file("stranger.key"));
 
         assertThat(said).containsAnyOf("alert unknown ca", "alert certificate unknown");
-        Waiting.untilDone("the log tells of the client", () -> assertThat(node.log())
-                .containsPattern("the client certificate is not signed by a trusted CA; its issuer is CN=Authority;"
-                        + " user='stranger' address=\\S+ listener=checking"));
+        Waiting.untilDone(
+                "the log tells of the client",
+                () -> assertThat(node.log())
+                        .containsPattern(
+                                "the client certificate is not signed by a trusted CA; its issuer is CN=Authority;"
+                                        + " user='stranger' address=\\S+ listener=checking"));
     }
 
     @Test
@@ -303,12 +308,15 @@ class TlsOptionsTest {
             stolen.destroy();
         }
 
-        Waiting.untilDone("the node has read the new list", () -> assertThatThrownBy(() -> publish("stolen"))
-                .isInstanceOf(AssertionError.class));
+        Waiting.untilDone(
+                "the node has read the new list",
+                () -> assertThatThrownBy(() -> publish("stolen")).isInstanceOf(AssertionError.class));
         publish("good");
-        Waiting.untilDone("the log tells of the client", () -> assertThat(node.log())
-                .containsPattern("the client certificate has been revoked; its serial number is \\p{XDigit}+;"
-                        + " user='stolen' address=\\S+ listener=checking"));
+        Waiting.untilDone(
+                "the log tells of the client",
+                () -> assertThat(node.log())
+                        .containsPattern("the client certificate has been revoked; its serial number is \\p{XDigit}+;"
+                                + " user='stolen' address=\\S+ listener=checking"));
         for (String version : List.of("-tls1_2", "-tls1_3")) {
             assertThat(resume(version)).doesNotContain("Reused, ");
         }

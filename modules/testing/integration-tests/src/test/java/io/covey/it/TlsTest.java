@@ -178,9 +178,12 @@ class TlsTest {
         assertThatThrownBy(() -> connect("stranger", uris.get("tls"), null))
                 .hasCauseInstanceOf(SSLHandshakeException.class);
 
-        Waiting.untilDone("the log tells of the client", () -> assertThat(node.log())
-                .containsPattern("refused a connection: the client does not trust the listener's certificate;"
-                        + " address=127\\.0\\.0\\.1:\\d+ listener=secure\\. Give the client the CA certificate"));
+        Waiting.untilDone(
+                "the log tells of the client",
+                () -> assertThat(node.log())
+                        .containsPattern(
+                                "refused a connection: the client does not trust the listener's certificate;"
+                                        + " address=127\\.0\\.0\\.1:\\d+ listener=secure\\. Give the client the CA certificate"));
     }
 
     @Test

@@ -142,8 +142,9 @@ class WallClocksTest {
     void aRestartWithAClockInTheFutureCountsOnlyTheRealDowntime() throws Exception {
         ShiftedClock clock = ShiftedClock.of(0);
         start(clock);
-        Waiting.untilDone("the boot time is stored", () -> assertThat(Files.readString(data.resolve("covey.node")))
-                .contains("boot-time="));
+        Waiting.untilDone(
+                "the boot time is stored",
+                () -> assertThat(Files.readString(data.resolve("covey.node"))).contains("boot-time="));
         subscribeAndLeave("lasting", 600);
         subscribeAndLeave("short", 3);
         connect(client("writer", 0), false)
@@ -172,9 +173,10 @@ class WallClocksTest {
 
             cluster.startBy(index -> index == 0 ? ahead.program() : List.of());
             cluster.launch(0);
-            Waiting.untilDone("the first node waits for others", () -> assertThat(
-                            cluster.node(0).conditions().get("storage").detail())
-                    .contains("nodes required for a quorum have joined"));
+            Waiting.untilDone(
+                    "the first node waits for others",
+                    () -> assertThat(cluster.node(0).conditions().get("storage").detail())
+                            .contains("nodes required for a quorum have joined"));
             cluster.restartAll(new int[] {1, 2}, 0);
 
             connect(client("lasting", 600), true);
@@ -196,8 +198,9 @@ class WallClocksTest {
         clock.set(-daysOff); // NTP
         assertTimes(-daysOff);
         connect(client("writer", 0), false).retain("status", "on", 1).disconnect();
-        Waiting.untilDone("the correction is stored", () -> assertThat(Files.readString(data.resolve("covey.node")))
-                .contains("clock-ahead=2"));
+        Waiting.untilDone(
+                "the correction is stored",
+                () -> assertThat(Files.readString(data.resolve("covey.node"))).contains("clock-ahead=2"));
         node.kill();
 
         clock.set(0);
@@ -238,9 +241,10 @@ class WallClocksTest {
         try (ClusterProcesses cluster =
                 ClusterProcesses.prepare(3, index -> index == 0 ? behind.program() : List.of())) {
             cluster.launch(0);
-            Waiting.untilDone("the first node waits for others", () -> assertThat(
-                            cluster.node(0).conditions().get("storage").detail())
-                    .contains("nodes required for a quorum have joined"));
+            Waiting.untilDone(
+                    "the first node waits for others",
+                    () -> assertThat(cluster.node(0).conditions().get("storage").detail())
+                            .contains("nodes required for a quorum have joined"));
             cluster.launch(1);
             cluster.launch(2);
             for (int index = 0; index < cluster.size(); index++) {

@@ -53,10 +53,11 @@ class ClusterSimulationTest {
     }
 
     private static void assertThePreviousReleaseIsUpgraded(List<ClusterSimulation.Report> reports) {
-        assertThat(reports).allSatisfy(report -> assertThat(report.formats())
-                .as("formats of seed %d", report.seed())
-                .startsWith(SimulatedReleases.initialFormat(report.seed(), Tampering.NONE))
-                .endsWith(FormatVersion.NEWEST));
+        assertThat(reports)
+                .allSatisfy(report -> assertThat(report.formats())
+                        .as("formats of seed %d", report.seed())
+                        .startsWith(SimulatedReleases.initialFormat(report.seed(), Tampering.NONE))
+                        .endsWith(FormatVersion.NEWEST));
         assertThat(reports.stream().map(report -> report.formats().get(0))).contains(FormatVersion.OLDEST);
     }
 

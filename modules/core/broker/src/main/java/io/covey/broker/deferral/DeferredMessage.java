@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param remainder null if no receiver has the message yet
  */
-record DeferredMessage(String publisher, SinkInput input, @Nullable Remainder remainder) {
+record DeferredMessage(
+        String publisher, SinkInput input, @Nullable Remainder remainder) {
     private static final int HEADER_BYTES = 128;
 
     /** Precedes a remainder, in place of the publisher. No client may send U+0000 [MQTT-1.5.4-2]. */

@@ -55,7 +55,11 @@ public record LiveConnection(
      * @param lastAtMillis the cluster time at which it was last found stuck, or -1
      * @param waitsFor why the bucket does not dispatch the next message, or null
      */
-    public record StuckStatus(boolean now, int times, long lastAtMillis, @Nullable DeliveryWait waitsFor) {
+    public record StuckStatus(
+            boolean now,
+            int times,
+            long lastAtMillis,
+            @Nullable DeliveryWait waitsFor) {
         public static final StuckStatus NEVER = new StuckStatus(false, 0, -1, null);
     }
 

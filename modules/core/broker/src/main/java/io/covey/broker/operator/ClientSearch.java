@@ -58,9 +58,10 @@ public final class ClientSearch {
     public void list(
             SessionFilter filter, String after, int max, int millisMax, QueryCallback<Result.SessionSummary> answer) {
         Map<Integer, List<String>> named = new HashMap<>();
-        filter.only().forEach(clientId -> named.computeIfAbsent(
-                        lanes.partitionOfClient(clientId), first -> new ArrayList<>())
-                .add(clientId));
+        filter.only()
+                .forEach(
+                        clientId -> named.computeIfAbsent(lanes.partitionOfClient(clientId), first -> new ArrayList<>())
+                                .add(clientId));
         int[] partitions = filter.only().isEmpty()
                 ? queries.allPartitions()
                 : named.keySet().stream().mapToInt(Integer::intValue).toArray();

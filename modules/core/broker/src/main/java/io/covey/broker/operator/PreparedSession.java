@@ -24,7 +24,11 @@ import org.jspecify.annotations.Nullable;
  * @param user the user that the session is bound to, with the same placeholders; empty for none
  */
 public record PreparedSession(
-        String clientId, List<String> filters, QoS qos, @Nullable Long expirySeconds, String user) {
+        String clientId,
+        List<String> filters,
+        QoS qos,
+        @Nullable Long expirySeconds,
+        String user) {
     /** The maximum number of subscriptions of one prepared session, which a single command creates. */
     public static final int FILTERS_MAX = 100;
 

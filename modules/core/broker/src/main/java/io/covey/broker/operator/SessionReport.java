@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param live the connection, or null if there is none or its shard did not report it
  * @param ownerAnswered whether the shard of the connection responded
  */
-public record SessionReport(SessionDescription session, @Nullable LiveConnection live, boolean ownerAnswered) {
+public record SessionReport(
+        SessionDescription session, @Nullable LiveConnection live, boolean ownerAnswered) {
 
     /** Returns the subscriptions, from the bucket or from the connection. */
     public List<Subscription> subscriptions() {

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param next the cursor for the next page; null on the last page, and for a query without a cursor
  * @param missing the partitions that did not respond in time, in ascending order; some or all of their items are missing
  */
-public record QueryPage<T>(List<T> first, int total, @Nullable String next, List<Integer> missing) {
+public record QueryPage<T>(
+        List<T> first, int total, @Nullable String next, List<Integer> missing) {
 
     /** Returns how many partitions did not respond in time. */
     public int partitionsMissing() {

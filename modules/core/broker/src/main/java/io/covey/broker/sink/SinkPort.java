@@ -49,7 +49,8 @@ public final class SinkPort {
      *
      * @param only the only queues that lack a source's message, or null for all receivers
      */
-    public record Numbered(DeduplicationId id, SinkInput input, @Nullable Remainder only) {
+    public record Numbered(
+            DeduplicationId id, SinkInput input, @Nullable Remainder only) {
         public Numbered(DeduplicationId id, SinkInput input) {
             this(id, input, null);
         }

@@ -12,4 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param certifiedName the name in a client certificate that a proxy has verified, or null
  */
 public record Peer(
-        String address, String listener, @Nullable X509Certificate certificate, @Nullable String certifiedName) {}
+        String address,
+        String listener,
+        @Nullable X509Certificate certificate,
+        @Nullable String certifiedName) {}

@@ -362,8 +362,9 @@ public final class ConnectionSubscriptions {
     /** Records retained messages that a new subscription skips because of its Retain Handling. */
     void passOver(List<Message> messages, Subscription subscription) {
         if (connection.session().isOpen()) {
-            messages.stream().filter(message -> !mayBeInBacklog(message)).forEach(message -> copies().skip(
-                            message, subscription));
+            messages.stream()
+                    .filter(message -> !mayBeInBacklog(message))
+                    .forEach(message -> copies().skip(message, subscription));
         }
     }
 

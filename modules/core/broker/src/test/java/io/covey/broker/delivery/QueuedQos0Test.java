@@ -143,8 +143,8 @@ class QueuedQos0Test {
         abandoned.disconnect();
         BitSet all = new BitSet();
         all.set(0, TestCluster.PARTITIONS);
-        node.node.shortages(
-                List.of(new Shortage("limit", all, Collections.nCopies(3, new Shortage.Share(0, Map.of())))));
+        node.node.shortages(List.of(
+                new Shortage("limit", all, Collections.nCopies(3, new Shortage.Share(0, Map.of())))));
         cluster.time.pass(50);
 
         node.client().connect("sensor", true, 0).publish("large", "value", QoS.AT_MOST_ONCE, true);

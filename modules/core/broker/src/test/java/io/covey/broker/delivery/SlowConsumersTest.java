@@ -254,8 +254,9 @@ class SlowConsumersTest {
         }
 
         assertDisconnected(slow);
-        assertThat(publisher.all(PubAck.class)).hasSize(200).noneMatch(ack -> ack.reason()
-                .isError());
+        assertThat(publisher.all(PubAck.class))
+                .hasSize(200)
+                .noneMatch(ack -> ack.reason().isError());
     }
 
     @Test

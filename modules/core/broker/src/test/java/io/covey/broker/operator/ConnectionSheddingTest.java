@@ -31,9 +31,10 @@ class ConnectionSheddingTest {
 
         assertThat(shed(2, Long.MAX_VALUE)).isEqualTo(2);
 
-        assertThat(persistent).allSatisfy(client -> assertThat(client.all(Disconnect.class))
-                .extracting(Disconnect::reason)
-                .containsExactly(ReasonCode.USE_ANOTHER_SERVER));
+        assertThat(persistent)
+                .allSatisfy(client -> assertThat(client.all(Disconnect.class))
+                        .extracting(Disconnect::reason)
+                        .containsExactly(ReasonCode.USE_ANOTHER_SERVER));
         assertThat(clean.closed).isFalse();
         assertThat(shed(5, Long.MAX_VALUE)).isEqualTo(1);
         assertThat(clean.closed).isTrue();

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 class RevocationTest {
     private final Set<String> revoked = new HashSet<>();
     private final TestCluster cluster = new TestCluster();
-    private final TestCluster.TestNode node = cluster.with(
-                    (connect, peer, answer) -> answer.accept(AuthenticationStep.SUCCESS.identifiedBy(
+    private final TestCluster.TestNode node = cluster.with((connect, peer, answer) ->
+                    answer.accept(AuthenticationStep.SUCCESS.identifiedBy(
                             () -> revoked.contains(connect.clientId()) ? "revoked" : null, null)))
             .start(1, 1);
 

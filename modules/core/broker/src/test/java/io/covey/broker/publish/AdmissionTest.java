@@ -136,34 +136,32 @@ class AdmissionTest {
         }
         send(source, message);
 
-        String topic =
-                switch (source) {
-                    case EVENT -> EventKind.CONNECTED.topic();
-                    case CERTIFICATE -> SparkplugTopics.CERTIFICATES + BIRTH;
-                    default -> message.topic();
-                };
+        String topic = switch (source) {
+            case EVENT -> EventKind.CONNECTED.topic();
+            case CERTIFICATE -> SparkplugTopics.CERTIFICATES + BIRTH;
+            default -> message.topic();
+        };
         List<SinkInput> seen = routed.stream()
                 .filter(input -> input.message().topic().equals(topic))
                 .toList();
-        boolean applied =
-                switch (rule) {
-                    case SYNTAX, PACKET_SIZE, TOPIC_LIMITS, RESERVED_TOPICS, PAYLOAD_FORMAT, CONTENT ->
-                        seen.isEmpty() && !isRetained(topic);
-                    case EXPIRY ->
-                        seen.get(0).message().expiresAtMillis()
-                                == seen.get(0).message().publishedAtMillis() + 1_000L * EXPIRY_SECONDS;
-                    case IDENTITY ->
-                        seen.get(0).identity().user().equals("ann")
-                                && seen.get(0).peerAddress().equals(ADDRESS);
-                    case TRACING ->
-                        trace.all.contains("device has " + (source == WILL ? "Will" : source) + " " + topic)
-                                || (source != DELAYED && trace.all.contains("device published " + topic));
-                    case METRICS ->
-                        node.events.admitted.stream()
-                                .filter(each -> each.endsWith(" " + topic))
-                                .toList()
-                                .equals(List.of(source + " " + topic));
-                };
+        boolean applied = switch (rule) {
+            case SYNTAX, PACKET_SIZE, TOPIC_LIMITS, RESERVED_TOPICS, PAYLOAD_FORMAT, CONTENT ->
+                seen.isEmpty() && !isRetained(topic);
+            case EXPIRY ->
+                seen.get(0).message().expiresAtMillis()
+                        == seen.get(0).message().publishedAtMillis() + 1_000L * EXPIRY_SECONDS;
+            case IDENTITY ->
+                seen.get(0).identity().user().equals("ann")
+                        && seen.get(0).peerAddress().equals(ADDRESS);
+            case TRACING ->
+                trace.all.contains("device has " + (source == WILL ? "Will" : source) + " " + topic)
+                        || (source != DELAYED && trace.all.contains("device published " + topic));
+            case METRICS ->
+                node.events.admitted.stream()
+                        .filter(each -> each.endsWith(" " + topic))
+                        .toList()
+                        .equals(List.of(source + " " + topic));
+        };
         assertThat(applied).isEqualTo(rule.appliesTo(source));
     }
 
@@ -260,24 +258,18 @@ class AdmissionTest {
 
     /** Returns a message that violates the rule, if a message can. */
     private Message message(MessageSource source, Rule rule) {
-        String topic =
-                switch (rule) {
-                    case TOPIC_LIMITS -> "1/2/3/4/5";
-                    case RESERVED_TOPICS -> "$bridge/hub/state";
-                    default -> "t";
-                };
-        Properties properties =
-                switch (rule) {
-                    case SYNTAX ->
-                        Properties.builder()
-                                .add(Property.RESPONSE_TOPIC, "replies/#")
-                                .build();
-                    case PAYLOAD_FORMAT ->
-                        Properties.builder()
-                                .add(Property.PAYLOAD_FORMAT_INDICATOR, 1)
-                                .build();
-                    default -> Properties.EMPTY;
-                };
+        String topic = switch (rule) {
+            case TOPIC_LIMITS -> "1/2/3/4/5";
+            case RESERVED_TOPICS -> "$bridge/hub/state";
+            default -> "t";
+        };
+        Properties properties = switch (rule) {
+            case SYNTAX ->
+                Properties.builder().add(Property.RESPONSE_TOPIC, "replies/#").build();
+            case PAYLOAD_FORMAT ->
+                Properties.builder().add(Property.PAYLOAD_FORMAT_INDICATOR, 1).build();
+            default -> Properties.EMPTY;
+        };
         byte[] payload = rule == Rule.PACKET_SIZE ? new byte[PACKET_BYTES] : new byte[] {(byte) 0xFF};
         return new Message(
                 source == CERTIFICATE ? BIRTH : topic,

@@ -193,8 +193,8 @@ class InvalidMessageTest implements MessageValidator {
         cluster.time.pass(50);
         BitSet all = new BitSet();
         all.set(0, TestCluster.PARTITIONS);
-        node.node.shortages(
-                List.of(new Shortage("limit", all, Collections.nCopies(3, new Shortage.Share(0, Map.of())))));
+        node.node.shortages(List.of(
+                new Shortage("limit", all, Collections.nCopies(3, new Shortage.Share(0, Map.of())))));
         cluster.time.pass(50);
 
         device.packets(packet(2, "free"), packet(3, "t"));

@@ -93,12 +93,13 @@ class SuccessionTest {
     }
 
     static Stream<Arguments> returns() {
-        return Stream.of(Place.values()).flatMap(place -> Stream.of(QoS.values())
-                .flatMap(qos -> Stream.of(
-                        Arguments.of(place, qos, true, 0L),
-                        Arguments.of(place, qos, true, 600L),
-                        Arguments.of(place, qos, false, 0L),
-                        Arguments.of(place, qos, false, 600L))));
+        return Stream.of(Place.values())
+                .flatMap(place -> Stream.of(QoS.values())
+                        .flatMap(qos -> Stream.of(
+                                Arguments.of(place, qos, true, 0L),
+                                Arguments.of(place, qos, true, 600L),
+                                Arguments.of(place, qos, false, 0L),
+                                Arguments.of(place, qos, false, 600L))));
     }
 
     @ParameterizedTest

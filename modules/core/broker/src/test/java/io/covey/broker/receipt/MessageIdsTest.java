@@ -176,8 +176,9 @@ class MessageIdsTest {
         TestClient request = connect(node);
         sendDelayed(request, ids);
         cluster.time.pass(100);
-        assertThat(request.all(PubAck.class)).hasSameSizeAs(ids).noneMatch(ack -> ack.reason()
-                .isError());
+        assertThat(request.all(PubAck.class))
+                .hasSameSizeAs(ids)
+                .noneMatch(ack -> ack.reason().isError());
     }
 
     private void passTheDelay() {

@@ -155,12 +155,11 @@ final class Publishing implements SinkPort.RepublishCallback {
     }
 
     private Publish packet(int number) {
-        String topic =
-                switch (sender) {
-                    case DELAYED -> (row.obstacle().needsTenant() ? "$delayed/4/" : "$delayed/1/") + bench.topic();
-                    case CERTIFICATE -> bench.known(Bench.BIRTH);
-                    default -> bench.topic();
-                };
+        String topic = switch (sender) {
+            case DELAYED -> (row.obstacle().needsTenant() ? "$delayed/4/" : "$delayed/1/") + bench.topic();
+            case CERTIFICATE -> bench.known(Bench.BIRTH);
+            default -> bench.topic();
+        };
         return new Publish(
                 retries > 0,
                 sender.qos,

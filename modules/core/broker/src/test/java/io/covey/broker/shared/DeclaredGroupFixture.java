@@ -100,10 +100,12 @@ final class DeclaredGroupFixture {
         List<GroupDeadLetter> letters = new ArrayList<>();
         groups.node()
                 .node
-                .command(queue, new MaintenanceCommand.ReadQueue(queue, false, 1_000), result -> ((Result.QueueContents)
-                                result)
-                        .first()
-                        .forEach(entry -> letters.add(GroupDeadLetter.ofStored(entry.message()))));
+                .command(
+                        queue,
+                        new MaintenanceCommand.ReadQueue(queue, false, 1_000),
+                        result -> ((Result.QueueContents) result)
+                                .first()
+                                .forEach(entry -> letters.add(GroupDeadLetter.ofStored(entry.message()))));
         groups.cluster.time.pass(50);
         return letters;
     }

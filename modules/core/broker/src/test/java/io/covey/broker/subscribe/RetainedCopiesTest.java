@@ -185,8 +185,10 @@ class RetainedCopiesTest {
     }
 
     static Stream<Arguments> renewals() {
-        return Stream.of(Renewal.values()).flatMap(renewal -> Stream.of(QoS.values())
-                .flatMap(qos -> Stream.of(0, 2).map(retainHandling -> Arguments.of(renewal, qos, retainHandling))));
+        return Stream.of(Renewal.values())
+                .flatMap(renewal -> Stream.of(QoS.values())
+                        .flatMap(qos ->
+                                Stream.of(0, 2).map(retainHandling -> Arguments.of(renewal, qos, retainHandling))));
     }
 
     @ParameterizedTest

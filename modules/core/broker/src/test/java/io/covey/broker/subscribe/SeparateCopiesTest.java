@@ -140,8 +140,9 @@ class SeparateCopiesTest {
 
         publish("in/a", QoS.AT_LEAST_ONCE);
 
-        assertThat(plain.deliveries).singleElement().satisfies(only -> assertThat(only.subscriptionIds())
-                .containsExactlyInAnyOrder(1, 2));
+        assertThat(plain.deliveries)
+                .singleElement()
+                .satisfies(only -> assertThat(only.subscriptionIds()).containsExactlyInAnyOrder(1, 2));
         assertThat(copies(mqtt3)).containsExactly("in/a [] QoS 1");
     }
 }

@@ -89,8 +89,9 @@ class SharedConsumersTest {
         List<String> states = Stream.concat(
                         Stream.of(TenantResource.values()).map(Enum::name), Stream.of("SUSPENDED", "DELETED"))
                 .toList();
-        return Stream.of(Way.values()).flatMap(way -> Stream.of(Receiver.values())
-                .flatMap(receiver -> states.stream().map(state -> Arguments.of(way, receiver, state))));
+        return Stream.of(Way.values())
+                .flatMap(way -> Stream.of(Receiver.values())
+                        .flatMap(receiver -> states.stream().map(state -> Arguments.of(way, receiver, state))));
     }
 
     @ParameterizedTest

@@ -281,8 +281,10 @@ public final class BroadcastReader implements PendingBroadcasts {
         ranges.removeIf(range -> range.span.size(range.index) == 0);
         return ranges.stream().anyMatch(range -> range.last() == null)
                 ? null
-                : Collections.max(ranges, Comparator.comparingLong(range -> Objects.requireNonNull(range.last())
-                        .order()));
+                : Collections.max(
+                        ranges,
+                        Comparator.comparingLong(
+                                range -> Objects.requireNonNull(range.last()).order()));
     }
 
     @Override

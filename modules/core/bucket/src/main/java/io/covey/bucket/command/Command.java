@@ -558,7 +558,8 @@ public sealed interface Command {
      *     message [MQTT 5.0, 4.8.2]
      * @param fence see {@link DeferralFence}
      */
-    record Append(Message message, String publisher, @Nullable DeduplicationId origin, List<String> shared, int fence)
+    record Append(
+            Message message, String publisher, @Nullable DeduplicationId origin, List<String> shared, int fence)
             implements Command {
         public Append {
             check(message.qos() != QoS.AT_MOST_ONCE || shared.isEmpty(), "qos");

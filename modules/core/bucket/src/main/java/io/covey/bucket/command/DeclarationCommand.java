@@ -152,7 +152,8 @@ public sealed interface DeclarationCommand extends Command.SharedBase {
      * @param origin for a bridge, see {@link DeduplicationId#ofQueuedMessage}
      * @param bytesMax the size from which the queue rejects letters
      */
-    record AppendDeadLetter(String queue, Message letter, @Nullable DeduplicationId origin, long bytesMax)
+    record AppendDeadLetter(
+            String queue, Message letter, @Nullable DeduplicationId origin, long bytesMax)
             implements DeclarationCommand {
         @Override
         public long sizeBytes() {

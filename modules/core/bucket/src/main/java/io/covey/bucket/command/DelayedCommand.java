@@ -17,8 +17,11 @@ public sealed interface DelayedCommand extends Command.DelayedBase {
      * @param messagesMax how many delayed messages the bucket may hold
      * @param origin the deduplication id of a publish that may be resent, or null
      */
-    record Store(DelayedMessage delayed, int delaySeconds, int messagesMax, @Nullable DeduplicationId origin)
-            implements DelayedCommand {
+    record Store(
+            DelayedMessage delayed,
+            int delaySeconds,
+            int messagesMax,
+            @Nullable DeduplicationId origin) implements DelayedCommand {
         @Override
         public long sizeBytes() {
             return BYTES + delayed.bytes();

@@ -83,8 +83,10 @@ public sealed interface EventCommand extends Command.EventBase {
      *
      * @param clientId empty if the message had no receiver
      */
-    record ReportOutcome(String clientId, DeliveryOutcome outcome, @Nullable DeduplicationId origin)
-            implements EventCommand {
+    record ReportOutcome(
+            String clientId,
+            DeliveryOutcome outcome,
+            @Nullable DeduplicationId origin) implements EventCommand {
         @Override
         public long sizeBytes() {
             return BYTES + outcome.bytes();

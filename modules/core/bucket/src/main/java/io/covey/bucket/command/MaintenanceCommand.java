@@ -757,7 +757,11 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
      * @param after the cursor of the previous slice, or the empty string
      * @param bound an item of the query, or null. Matches that do not sort before it are counted but not listed
      */
-    record RankSlice(Rank rank, boolean paged, String after, @Nullable Object bound) implements MaintenanceCommand {
+    record RankSlice(
+            Rank rank,
+            boolean paged,
+            String after,
+            @Nullable Object bound) implements MaintenanceCommand {
         public RankSlice {
             RankedQuery<?> query = rank.query();
             if (!query.scans()) {

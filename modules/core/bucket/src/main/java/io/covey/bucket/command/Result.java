@@ -836,8 +836,11 @@ public sealed interface Result {
      * @param resumed whether an earlier command has created the entry, possibly for another target
      * @param entry the {@link OutboxEffect.MoveMessages} to execute, or null if there is nothing to move
      */
-    record MoveStarted(boolean present, int messages, boolean resumed, @Nullable OutboxEntry entry)
-            implements MaintenanceResult {
+    record MoveStarted(
+            boolean present,
+            int messages,
+            boolean resumed,
+            @Nullable OutboxEntry entry) implements MaintenanceResult {
         @Override
         public ResultType type() {
             return ResultType.MOVE_STARTED;
@@ -894,7 +897,10 @@ public sealed interface Result {
      * @param dispatched the rows that fit into the window of their queue's worker
      * @param refused the quota that rejected all rows, or null
      */
-    record SinksAppended(long timeMillis, List<Dispatch> dispatched, @Nullable QuotaReason refused) implements Result {
+    record SinksAppended(
+            long timeMillis,
+            List<Dispatch> dispatched,
+            @Nullable QuotaReason refused) implements Result {
         /** The index of a row in the command, its worker, and its sequence in the queue. */
         public record Dispatch(int row, ShardAddress shard, long epoch, long sequence) {}
 

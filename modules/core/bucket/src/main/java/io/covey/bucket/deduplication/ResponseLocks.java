@@ -51,18 +51,17 @@ public final class ResponseLocks {
         boolean isOwn = present != null && present.holder == request.holder();
         Lock active = present != null && present.untilMillis > nowMillis ? present : null;
         long untilMillis = nowMillis + request.millis();
-        Lock next =
-                switch (request.action()) {
-                    case ACQUIRE -> acquire(request, active, nowMillis);
-                    case WITHDRAW ->
-                        isOwn && (active == null || active.state == State.HELD)
-                                ? new Lock(request.holder(), nowMillis, State.ENDED)
-                                : null;
-                    case END -> {
-                        long earlierEnd = active != null && active.state == State.ENDED ? active.untilMillis : 0;
-                        yield isOwn ? new Lock(request.holder(), Math.max(earlierEnd, untilMillis), State.ENDED) : null;
-                    }
-                };
+        Lock next = switch (request.action()) {
+            case ACQUIRE -> acquire(request, active, nowMillis);
+            case WITHDRAW ->
+                isOwn && (active == null || active.state == State.HELD)
+                        ? new Lock(request.holder(), nowMillis, State.ENDED)
+                        : null;
+            case END -> {
+                long earlierEnd = active != null && active.state == State.ENDED ? active.untilMillis : 0;
+                yield isOwn ? new Lock(request.holder(), Math.max(earlierEnd, untilMillis), State.ENDED) : null;
+            }
+        };
         if (next == null) {
             return EmptyResults.FENCED;
         }

@@ -14,7 +14,12 @@ import org.jspecify.annotations.Nullable;
  * @param qos the granted QoS of the subscription
  */
 public record Membership(
-        String clientId, long incarnation, long epoch, @Nullable ShardAddress shard, boolean durable, QoS qos) {
+        String clientId,
+        long incarnation,
+        long epoch,
+        @Nullable ShardAddress shard,
+        boolean durable,
+        QoS qos) {
     private static final int BYTES = 128;
 
     public boolean isConnected() {

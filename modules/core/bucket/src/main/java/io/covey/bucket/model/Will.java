@@ -14,7 +14,11 @@ import org.jspecify.annotations.Nullable;
  * @param expirySeconds Message Expiry Interval, which begins when the will is published, or -1
  * @param sender null if the client connected before {@link ReplayedFormat#WILL_SENDERS}
  */
-public record Will(Message message, long delaySeconds, long expirySeconds, @Nullable Sender sender) {
+public record Will(
+        Message message,
+        long delaySeconds,
+        long expirySeconds,
+        @Nullable Sender sender) {
     /** A flag in the encoded Will Delay Interval, which has 32 bits. */
     private static final long HAS_SENDER = 1L << 32;
 

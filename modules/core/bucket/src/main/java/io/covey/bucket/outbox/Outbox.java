@@ -165,9 +165,10 @@ public final class Outbox {
             dropped++;
             if (effect instanceof OutboxEffect.ReturnToGroup back) {
                 int count = back.messages().size();
-                back.messages().forEach(message -> memoryAccount
-                        .outcomes()
-                        .record("", back.filter(), message, DropReport.Cause.OUTBOX_FULL.reason()));
+                back.messages()
+                        .forEach(message -> memoryAccount
+                                .outcomes()
+                                .record("", back.filter(), message, DropReport.Cause.OUTBOX_FULL.reason()));
                 memoryAccount
                         .drops()
                         .record(new DropReport(back.filter(), DropReport.Cause.OUTBOX_FULL, ENTRIES_MAX, "", count));

@@ -85,8 +85,9 @@ public final class MessageQueues {
         List<GroupHome> shared = groups.findServed(append.shared());
         if (origins.former().mayHave(origin)) {
             matched.removeIf(durable -> origins.former().sessionHas(origin, durable.clientId()));
-            index.separate().removeIf(each -> origins.former()
-                    .sessionHas(origin, each.session().clientId()));
+            index.separate()
+                    .removeIf(each ->
+                            origins.former().sessionHas(origin, each.session().clientId()));
             shared = shared.stream()
                     .filter(group -> !origins.former().groupHas(origin, group.filter()))
                     .toList();

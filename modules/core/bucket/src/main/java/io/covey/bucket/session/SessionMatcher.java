@@ -10,12 +10,11 @@ public final class SessionMatcher {
 
     public static boolean matches(SessionFilter filter, SessionState session, long nowMillis) {
         DurableState durable = session.durable();
-        boolean inState =
-                switch (filter.presence()) {
-                    case ANY -> true;
-                    case CONNECTED -> session.owner() != null;
-                    case AWAY -> isOfflineFor(filter.offlineMillisMin(), session, nowMillis);
-                };
+        boolean inState = switch (filter.presence()) {
+            case ANY -> true;
+            case CONNECTED -> session.owner() != null;
+            case AWAY -> isOfflineFor(filter.offlineMillisMin(), session, nowMillis);
+        };
         return inState
                 && isVisible(session, filter.clientIds())
                 && (!filter.queued() || durable != null && hasBacklog(durable))

@@ -45,9 +45,10 @@ public final class SessionStore {
 
     SessionStore(MemoryAccount memoryAccount, SpillIndex spillIndex, SubscriptionIndex index) {
         this.memoryAccount = memoryAccount;
-        this.audiences = new Audiences(memoryAccount, spillIndex, slot -> Objects.requireNonNull(
-                        peek(slot).durable())
-                .queue());
+        this.audiences = new Audiences(
+                memoryAccount,
+                spillIndex,
+                slot -> Objects.requireNonNull(peek(slot).durable()).queue());
         this.snapshots = new SessionSnapshot(memoryAccount, spillIndex, index, audiences);
         this.dormant = new DormantIndex(spillIndex, index, audiences);
         index.dormant().readFrom(this);

@@ -417,8 +417,9 @@ public final class SessionTable {
      */
     public boolean endConnectionsOf(long node, int sessionsMax, long nowMillis) {
         Iterator<SessionState> remaining = hasConnections(node)
-                ? departing.computeIfAbsent(node, first -> sessions.connected(each -> isOn(node, each))
-                        .iterator())
+                ? departing.computeIfAbsent(
+                        node,
+                        first -> sessions.connected(each -> isOn(node, each)).iterator())
                 : Collections.emptyIterator();
         for (int ended = 0; ended < sessionsMax && remaining.hasNext(); ) {
             SessionState session = remaining.next();

@@ -284,9 +284,10 @@ public final class QueueSpiller {
         for (QueuePart.Drop drop : part.drops()) {
             DropReport report = drop.report(part.queue());
             queue.reportDropped(report);
-            drop.tracked().forEach(message -> memoryAccount
-                    .outcomes()
-                    .record(part.queue(), message, report.cause().reason()));
+            drop.tracked()
+                    .forEach(message -> memoryAccount
+                            .outcomes()
+                            .record(part.queue(), message, report.cause().reason()));
         }
         if (part.rewrite()) {
             List<QueuedMessage> kept =

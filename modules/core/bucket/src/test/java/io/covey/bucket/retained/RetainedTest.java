@@ -144,8 +144,9 @@ class RetainedTest {
         Result.RetainedPages found = bucket.runQuietly(
                 new MaintenanceCommand.FindRetained(Collections.nCopies(100, new Command.ReadRetained("+/+/y", ""))));
 
-        assertThat(found.pages()).hasSizeBetween(1, 3).allMatch(page -> page.messages()
-                .isEmpty());
+        assertThat(found.pages())
+                .hasSizeBetween(1, 3)
+                .allMatch(page -> page.messages().isEmpty());
     }
 
     @Test

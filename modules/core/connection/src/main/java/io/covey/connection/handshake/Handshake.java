@@ -111,12 +111,11 @@ public final class Handshake {
     private static void checkClientId(Connect connect, SessionSettings settings) {
         String clientId = connect.clientId();
         if (clientId.isEmpty()) {
-            boolean mayBeAssigned =
-                    switch (connect.version()) {
-                        case V3_1 -> false; // MQTT 3.1 requires at least one character
-                        case V3_1_1 -> connect.cleanStart(); // [MQTT311-3.1.3-7] [MQTT311-3.1.3-8] [MQTT311-3.1.3-6]
-                        case V5 -> true; // [MQTT-3.1.3-6]
-                    };
+            boolean mayBeAssigned = switch (connect.version()) {
+                case V3_1 -> false; // MQTT 3.1 requires at least one character
+                case V3_1_1 -> connect.cleanStart(); // [MQTT311-3.1.3-7] [MQTT311-3.1.3-8] [MQTT311-3.1.3-6]
+                case V5 -> true; // [MQTT-3.1.3-6]
+            };
             if (!mayBeAssigned) {
                 throw invalidClientId("empty client id requires MQTT 5.0, or MQTT 3.1.1 with Clean Session");
             }

@@ -265,8 +265,9 @@ class PermissionsTest {
 
         client.connection.lost(client.nowMillis);
 
-        assertThat(client.effects.ends).singleElement().satisfies(end -> assertThat(end.publishWill())
-                .isEqualTo(!refused));
+        assertThat(client.effects.ends)
+                .singleElement()
+                .satisfies(end -> assertThat(end.publishWill()).isEqualTo(!refused));
     }
 
     /** Mosquitto's bridges have such a will. The broker never publishes it, whatever the client may do. */

@@ -10,10 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class EventTopicsTest {
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             '#'                                   | ''                                                             | ''
             +/client_connected                    | ''                                                             | ''
             $events/#                             | CONNECTED DISCONNECTED SUBSCRIBED UNSUBSCRIBED EXPIRED DROPPED ACKED DELIVERY_DROPPED | ''

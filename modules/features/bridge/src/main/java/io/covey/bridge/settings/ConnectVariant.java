@@ -73,12 +73,11 @@ public record ConnectVariant(ProtocolVersion version, boolean bridgeBit) {
 
     @Override
     public String toString() {
-        String name =
-                switch (version) {
-                    case V3_1 -> "MQTT 3.1";
-                    case V3_1_1 -> "MQTT 3.1.1";
-                    case V5 -> "MQTT 5.0";
-                };
+        String name = switch (version) {
+            case V3_1 -> "MQTT 3.1";
+            case V3_1_1 -> "MQTT 3.1.1";
+            case V5 -> "MQTT 5.0";
+        };
         return name + (bridgeBit ? " with the bridge bit" : "");
     }
 }

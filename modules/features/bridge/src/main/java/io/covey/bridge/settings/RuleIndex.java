@@ -36,8 +36,9 @@ final class RuleIndex {
         return null;
     }
 
-/** Derives a result from a rule, or null to try the next one. */
-interface Mapping<T> {
-@Nullable T of(TopicRule rule);
-}
+    /** Derives a result from a rule, or null to try the next one. */
+    interface Mapping<T> {
+        @Nullable
+        T of(TopicRule rule);
+    }
 }

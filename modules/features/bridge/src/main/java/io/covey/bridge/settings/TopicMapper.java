@@ -25,7 +25,10 @@ public final class TopicMapper {
      * @param inRule the incoming rule that matches it; null if it is only sent
      */
     public record Mapping(
-            String topic, String remoteTopic, TopicRule.Direction direction, @Nullable TopicRule inRule) {}
+            String topic,
+            String remoteTopic,
+            TopicRule.Direction direction,
+            @Nullable TopicRule inRule) {}
 
     public TopicMapper(List<TopicRule> rules) {
         out = rules.stream().filter(TopicRule::isOut).toList();

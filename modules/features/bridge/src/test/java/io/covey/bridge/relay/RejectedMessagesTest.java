@@ -357,7 +357,8 @@ class RejectedMessagesTest {
         model.start("x/# out 1").time.pass(1);
         model.whileOffline(() -> remote.connAcksToLose = 1);
 
-        assertThat(remote.packets(Connect.class)).hasSize(3).allMatch(each -> each.version()
-                .isV5());
+        assertThat(remote.packets(Connect.class))
+                .hasSize(3)
+                .allMatch(each -> each.version().isV5());
     }
 }

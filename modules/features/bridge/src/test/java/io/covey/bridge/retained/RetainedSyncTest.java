@@ -57,8 +57,10 @@ class RetainedSyncTest {
     /** Changes a retained message without a publish, as if the bridge's queue had dropped it. */
     private void storeHere(String topic, String payload) {
         Message message = SyncState.retainedMessage(topic, ModelRemote.bytes(payload), model.time.clusterMillis());
-        model.cluster.node().retained(0).store(message, stored -> assertThat(stored)
-                .isTrue());
+        model.cluster
+                .node()
+                .retained(0)
+                .store(message, stored -> assertThat(stored).isTrue());
     }
 
     @ParameterizedTest

@@ -314,15 +314,14 @@ class BridgeSettingsTest {
                 "bridges:\n  plant:\n    address: far:1999\n    topics:\n      - sensors/# both 1 local/ remote/\n";
         String keys = "bridges:\n  plant:\n    address:\n      - far:1999\n    topics:\n      - pattern: sensors/#\n"
                 + "        direction: both\n        qos: 1\n        local-prefix: local/\n        remote-prefix: remote/\n";
-        String text =
-                switch (form) {
-                    case "marked" -> "\uFEFF" + plain;
-                    case "crlf" -> plain.replace("\n", "\r\n");
-                    case "capitals" -> plain.replace("both", "Both");
-                    case "keys" -> keys;
-                    case "text" -> plain.replace("\n      - sensors", " sensors");
-                    default -> plain;
-                };
+        String text = switch (form) {
+            case "marked" -> "\uFEFF" + plain;
+            case "crlf" -> plain.replace("\n", "\r\n");
+            case "capitals" -> plain.replace("both", "Both");
+            case "keys" -> keys;
+            case "text" -> plain.replace("\n      - sensors", " sensors");
+            default -> plain;
+        };
 
         assertThat(fromFile(text)).isEqualTo(plant());
     }

@@ -174,12 +174,11 @@ final class StringFunctions {
     private static String pad(Arguments a) {
         String text = a.text(0);
         int missing = Math.max(0, a.atLeast(0, 1) - length(text, a.budget()));
-        int before =
-                switch (a.option(2, "trailing", "leading", "both")) {
-                    case "leading" -> missing;
-                    case "both" -> missing / 2;
-                    default -> 0;
-                };
+        int before = switch (a.option(2, "trailing", "leading", "both")) {
+            case "leading" -> missing;
+            case "both" -> missing / 2;
+            default -> 0;
+        };
         String filler = a.count() == 4 ? a.text(3) : " ";
         a.budget().chargeBytes((long) missing * filler.length());
         return filler.repeat(before) + text + filler.repeat(missing - before);

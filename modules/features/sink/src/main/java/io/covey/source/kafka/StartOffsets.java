@@ -85,8 +85,9 @@ final class StartOffsets {
                     log.startsAtLatest ? ofTopic(topic, metadata.await(metadata.ranges(topics)), Range::end) : null;
             Map<Integer, String> committed = ofTopic(topic, metadata.committed(), OffsetAndMetadata::metadata);
             if (!paused || !committed.isEmpty()) {
-                metadata.await(
-                        store.update(keyOf(topic), before -> seen.after(TopicHistory.parse(before), committed, ends)
+                metadata.await(store.update(
+                        keyOf(topic),
+                        before -> seen.after(TopicHistory.parse(before), committed, ends)
                                 .format()));
             }
         }
@@ -199,9 +200,11 @@ final class StartOffsets {
         for (String topic : log.topics) {
             Map<Integer, Long> changed = ofTopic(topic, changes, Function.identity());
             if (!changed.isEmpty()) {
-                metadata.await(store.update(keyOf(topic), before -> Objects.requireNonNull(TopicHistory.parse(before))
-                        .withStarts(starts -> apply.accept(starts, changed))
-                        .format()));
+                metadata.await(store.update(
+                        keyOf(topic),
+                        before -> Objects.requireNonNull(TopicHistory.parse(before))
+                                .withStarts(starts -> apply.accept(starts, changed))
+                                .format()));
             }
         }
     }

@@ -173,8 +173,9 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
     private static boolean isPartlyRestored(Map<String, ReplicaInventory> disks, int partitions) {
         return disks.values().stream().allMatch(disk -> disk.agreed() == 0 && !disk.left())
                 && disks.values().stream().anyMatch(ReplicaInventory::hasData)
-                && IntStream.range(0, partitions).anyMatch(partition -> disks.keySet().stream()
-                        .allMatch(node -> copy(disks, node, partition).state() == Copy.ABSENT));
+                && IntStream.range(0, partitions)
+                        .anyMatch(partition -> disks.keySet().stream()
+                                .allMatch(node -> copy(disks, node, partition).state() == Copy.ABSENT));
     }
 
     /** Returns the advice for missing members, which says whether {@code cluster.recovery-members} loses data. */

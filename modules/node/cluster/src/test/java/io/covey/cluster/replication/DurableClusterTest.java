@@ -278,8 +278,9 @@ class DurableClusterTest {
     }
 
     private void assertAllShow(long millis) {
-        assertThat(members).allSatisfy(each -> assertThat(each.node.clock().millis())
-                .isBetween(millis, millis + TimeUnit.MINUTES.toMillis(10)));
+        assertThat(members)
+                .allSatisfy(each -> assertThat(each.node.clock().millis())
+                        .isBetween(millis, millis + TimeUnit.MINUTES.toMillis(10)));
     }
 
     @Test
@@ -306,8 +307,9 @@ class DurableClusterTest {
         startOne(3);
         startOne(4);
         startOne(0);
-        members.get(0).await(() -> members.stream()
-                .anyMatch(each -> each.node.waitsFor().contains("1 of 3 are present, and 2 drained")));
+        members.get(0)
+                .await(() -> members.stream()
+                        .anyMatch(each -> each.node.waitsFor().contains("1 of 3 are present, and 2 drained")));
         assertThat(members).noneMatch(each -> each.formed.isDone());
         assertThat(members.get(0).storage.isWritable(0, new Bucket(BucketLimits.DEFAULT)))
                 .isFalse();
@@ -341,9 +343,10 @@ class DurableClusterTest {
         for (int first = 0; first < 3; first++) {
             startOne(first);
         }
-        members.get(0).await(() -> members.stream()
-                .anyMatch(each -> each.node.waitsFor().contains("recovery waits for")
-                        && each.node.waitsFor().contains(": 3 of ")));
+        members.get(0)
+                .await(() -> members.stream()
+                        .anyMatch(each -> each.node.waitsFor().contains("recovery waits for")
+                                && each.node.waitsFor().contains(": 3 of ")));
         assertThat(members).noneMatch(each -> each.formed.isDone());
 
         startOne(3);

@@ -133,9 +133,11 @@ class LargeReplicaTest {
     private void assertComplete() {
         TestMember.atRest(members);
         for (int partition = 0; partition < TestMember.PARTITIONS; partition++) {
-            assertThat(Replicas.<Long>of(members, partition, 0, bucket -> bucket.statistics()
-                            .queues()
-                            .messages()))
+            assertThat(Replicas.<Long>of(
+                            members,
+                            partition,
+                            0,
+                            bucket -> bucket.statistics().queues().messages()))
                     .isEqualTo(appended[partition]);
             assertThat(Replicas.of(members, partition, 1, Bucket::digest))
                     .isEqualTo(Replicas.of(members, partition, 0, Bucket::digest));

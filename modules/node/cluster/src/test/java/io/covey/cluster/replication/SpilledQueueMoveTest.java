@@ -130,10 +130,12 @@ class SpilledQueueMoveTest {
         // A balanced table may give the member one replica more or less than before.
         List<Integer> after = replicatedBy(restarted);
         assertThat(after.stream().filter(before::contains)).hasSize(Math.min(before.size(), after.size()));
-        after.stream().filter(before::contains).forEach(partition -> assertThat(chunks(restarted, partition)
-                        .lacking(referenced(partition))
-                        .list())
-                .isEmpty());
+        after.stream()
+                .filter(before::contains)
+                .forEach(partition -> assertThat(chunks(restarted, partition)
+                                .lacking(referenced(partition))
+                                .list())
+                        .isEmpty());
     }
 
     @Test

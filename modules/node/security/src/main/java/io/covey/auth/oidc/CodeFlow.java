@@ -98,13 +98,14 @@ public final class CodeFlow {
 
     /** Returns the URL of the provider's login page. */
     public CompletableFuture<URI> begin(Attempt attempt, URI redirect) {
-        return provider.metadata().thenApply(metadata -> loginRequest(settings, redirect)
-                .endpointURI(metadata.getAuthorizationEndpointURI())
-                .state(new State(attempt.state()))
-                .nonce(new Nonce(attempt.nonce()))
-                .codeChallenge(new CodeVerifier(attempt.verifier()), CodeChallengeMethod.S256)
-                .build()
-                .toURI());
+        return provider.metadata()
+                .thenApply(metadata -> loginRequest(settings, redirect)
+                        .endpointURI(metadata.getAuthorizationEndpointURI())
+                        .state(new State(attempt.state()))
+                        .nonce(new Nonce(attempt.nonce()))
+                        .codeChallenge(new CodeVerifier(attempt.verifier()), CodeChallengeMethod.S256)
+                        .build()
+                        .toURI());
     }
 
     /** Starts the request with the scopes, and with what the provider needs to issue a refresh token. */

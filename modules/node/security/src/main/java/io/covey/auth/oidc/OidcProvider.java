@@ -169,18 +169,20 @@ public final class OidcProvider implements AutoCloseable {
     }
 
     private CompletableFuture<Map<String, Object>> withRenewedKeys(String token, JwksKeySource earlier, JwtKeys tried) {
-        return rediscoveredKeys().thenCompose(source -> source.renew(source.equals(earlier) ? tried : JwtKeys.NONE)
-                .thenCompose(renewed -> signedBy(token, source.keys()))
-                .thenApply(found -> {
-                    if (found != null) {
-                        return found.claims();
-                    }
-                    String missing = source.keys().hasKeyOf(token) ? null : source.missing();
-                    throw missing == null
-                            ? new OidcException(
-                                    Kind.INVALID, "the token is not signed with a key of management.oidc.issuer")
-                            : new OidcException(Kind.UNAVAILABLE, missing);
-                }));
+        return rediscoveredKeys()
+                .thenCompose(source -> source.renew(source.equals(earlier) ? tried : JwtKeys.NONE)
+                        .thenCompose(renewed -> signedBy(token, source.keys()))
+                        .thenApply(found -> {
+                            if (found != null) {
+                                return found.claims();
+                            }
+                            String missing = source.keys().hasKeyOf(token) ? null : source.missing();
+                            throw missing == null
+                                    ? new OidcException(
+                                            Kind.INVALID,
+                                            "the token is not signed with a key of management.oidc.issuer")
+                                    : new OidcException(Kind.UNAVAILABLE, missing);
+                        }));
     }
 
     /** Completes with null if none of the keys has signed the token. */

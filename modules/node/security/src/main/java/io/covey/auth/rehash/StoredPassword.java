@@ -8,4 +8,5 @@ import org.jspecify.annotations.Nullable;
  * @param version the cluster time at which the record was written
  * @param predecessor the weak hash of the same password that {@code hash} has replaced, or null
  */
-public record StoredPassword(String hash, long version, @Nullable ReplacedHash predecessor) {}
+public record StoredPassword(
+        String hash, long version, @Nullable ReplacedHash predecessor) {}

@@ -396,10 +396,7 @@ class TokenLogInTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     {"exp":1}                                  | has expired
                     {"nbf":4102444800}                         | not valid yet
                     {"exp":"4102444800"}                       | malformed

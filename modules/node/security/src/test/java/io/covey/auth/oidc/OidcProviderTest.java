@@ -126,11 +126,7 @@ class OidcProviderTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             groups | {} | u1 OPERATE
             groups | {'groups':['support','staff'],'email':'a@example.org'} | a@example.org READ
             groups | {'groups':'support','aud':['other','covey']} | u1 MONITOR

@@ -155,9 +155,11 @@ class ScramTest {
     @Test
     void deletingAUserOrChangingThePasswordRevokesOnlyThatUser() throws Exception {
         Path file = directory.resolve("passwords");
-        PasswordFile.change(file, users -> users.withScram("anna", bytes("a"))
-                .with("ben", bytes("b"), 4)
-                .with("cleo", bytes("c"), 4));
+        PasswordFile.change(
+                file,
+                users -> users.withScram("anna", bytes("a"))
+                        .with("ben", bytes("b"), 4)
+                        .with("cleo", bytes("c"), 4));
         try (TestLogIn logIn = new TestLogIn("auth.password-file=" + file)) {
             AuthenticationStep anna = scram(logIn, "anna", "a");
             AuthenticationStep ben = logIn.step("c", "ben", "b");

@@ -190,9 +190,11 @@ final class RedistributingSink implements BackupReader.Sink, AutoCloseable {
         Bucket bucket;
         try (DataInputStream in = new DataInputStream(
                 new BufferedInputStream(Files.newInputStream(directory.resolve(fragmentFile(partition)))))) {
-            bucket = redistribution.merge(partition, () -> IntStream.range(0, fragmentCounts[partition])
-                    .mapToObj(index -> readFragment(in))
-                    .iterator());
+            bucket = redistribution.merge(
+                    partition,
+                    () -> IntStream.range(0, fragmentCounts[partition])
+                            .mapToObj(index -> readFragment(in))
+                            .iterator());
         } catch (UncheckedIOException failure) {
             throw failure.getCause();
         }

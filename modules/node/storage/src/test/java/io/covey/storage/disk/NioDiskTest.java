@@ -60,8 +60,9 @@ class NioDiskTest {
         assertThat(permissions(data)).isEqualTo("rwx------");
         assertThat(permissions(backup)).isEqualTo("rw-------");
         try (Stream<Path> files = Files.list(data)) {
-            assertThat(files).hasSizeGreaterThan(2).allSatisfy(file -> assertThat(permissions(file))
-                    .isEqualTo("rw-------"));
+            assertThat(files)
+                    .hasSizeGreaterThan(2)
+                    .allSatisfy(file -> assertThat(permissions(file)).isEqualTo("rw-------"));
         }
     }
 

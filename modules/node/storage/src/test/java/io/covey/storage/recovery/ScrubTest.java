@@ -318,7 +318,8 @@ class ScrubTest {
         await(() -> status().errors() == 2);
         assertThat(node.journal.chunks().damage())
                 .map(Object::toString)
-                .satisfiesExactly(first -> assertThat(first).startsWith("queues/p1"), second -> assertThat(second)
-                        .startsWith("queues/p0"));
+                .satisfiesExactly(
+                        first -> assertThat(first).startsWith("queues/p1"),
+                        second -> assertThat(second).startsWith("queues/p0"));
     }
 }

@@ -665,11 +665,10 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
         }
         updateAutoRead();
         sendBuffer.write();
-        Object last =
-                switch (settings.type()) {
-                    case TCP -> Unpooled.EMPTY_BUFFER;
-                    case WEBSOCKET -> new CloseWebSocketFrame(webSocketStatus);
-                };
+        Object last = switch (settings.type()) {
+            case TCP -> Unpooled.EMPTY_BUFFER;
+            case WEBSOCKET -> new CloseWebSocketFrame(webSocketStatus);
+        };
         channel.writeAndFlush(last).addListener(flushed -> endOutput());
         if (channel.isOpen()) {
             closeTimeout = loop.eventLoop()

@@ -40,13 +40,13 @@ public final class ProxyProtocolDecoder extends HAProxyMessageDecoder {
      * @param address null for the proxy's own connections, such as health checks
      * @param certifiedName the common name of a client certificate that the proxy has verified, or null
      */
-    public record Origin(@Nullable InetSocketAddress address, @Nullable String certifiedName) {
+    public record Origin(
+            @Nullable InetSocketAddress address, @Nullable String certifiedName) {
         private static Origin of(HAProxyMessage header) {
-            InetSocketAddress address =
-                    switch (header.proxiedProtocol().addressFamily()) {
-                        case AF_IPv4, AF_IPv6 -> new InetSocketAddress(header.sourceAddress(), header.sourcePort());
-                        case AF_UNIX, AF_UNSPEC -> null;
-                    };
+            InetSocketAddress address = switch (header.proxiedProtocol().addressFamily()) {
+                case AF_IPv4, AF_IPv6 -> new InetSocketAddress(header.sourceAddress(), header.sourcePort());
+                case AF_UNIX, AF_UNSPEC -> null;
+            };
             for (HAProxyTLV part : header.tlvs()) {
                 if (part instanceof HAProxySSLTLV tls && tls.verify() == 0 && hasCertificate(tls)) {
                     return new Origin(address, commonName(tls));

@@ -13,9 +13,9 @@ final class TransportHeap {
     private static final int NATIVE_TLS_BYTES = 1_536;
 
     /** Measured with a Java client. An OpenSSL client takes less. */
-private static final int JAVA_TLS_BYTES = 6 << 10;
+    private static final int JAVA_TLS_BYTES = 6 << 10;
 
-/** A parsed client certificate, and the attributes from it. */
+    /** A parsed client certificate, and the attributes from it. */
     private static final int CERTIFICATE_BYTES = 3 << 10;
 
     private TransportHeap() {}

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  * @param suites the kinds of cipher suites that the client offers
  * @param serverName the requested host name (SNI), or null
  */
-record ClientHello(int fragmentBytesMax, Set<SuiteKind> suites, @Nullable String serverName) {
+record ClientHello(
+        int fragmentBytesMax,
+        Set<SuiteKind> suites,
+        @Nullable String serverName) {
     static final ClientHello ORDINARY = new ClientHello(0, Set.of(), null);
 
     private static final int VERSION_AND_RANDOM_BYTES = 34;

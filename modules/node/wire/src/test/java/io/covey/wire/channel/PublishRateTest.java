@@ -122,8 +122,9 @@ class PublishRateTest {
             assertThat(accepted.event()).isEqualTo(TEN_BYTES);
             assertThat(accepted.event()).isEqualTo(TEN_BYTES);
             assertThat(accepted.event())
-                    .isInstanceOfSatisfying(ProtocolViolation.class, violation -> assertThat(violation.reason())
-                            .isEqualTo(ReasonCode.MESSAGE_RATE_TOO_HIGH));
+                    .isInstanceOfSatisfying(
+                            ProtocolViolation.class,
+                            violation -> assertThat(violation.reason()).isEqualTo(ReasonCode.MESSAGE_RATE_TOO_HIGH));
         }
     }
 }

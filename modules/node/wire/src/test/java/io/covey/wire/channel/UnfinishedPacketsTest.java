@@ -64,8 +64,9 @@ class UnfinishedPacketsTest {
                 begins(fixture, third);
 
                 assertThat(firstClient.event())
-                        .isInstanceOfSatisfying(ProtocolViolation.class, violation -> assertThat(violation.reason())
-                                .isEqualTo(ReasonCode.QUOTA_EXCEEDED));
+                        .isInstanceOfSatisfying(
+                                ProtocolViolation.class,
+                                violation -> assertThat(violation.reason()).isEqualTo(ReasonCode.QUOTA_EXCEEDED));
                 second.send(Arrays.copyOfRange(LARGE, BEGINNING, LARGE.length));
                 assertThat(secondClient.event()).isInstanceOf(Publish.class);
                 awaitInput(BEGINNING, BEGINNING);

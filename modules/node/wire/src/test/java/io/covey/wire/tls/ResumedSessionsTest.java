@@ -33,9 +33,10 @@ class ResumedSessionsTest {
     private Instant now = Instant.now();
 
     static Stream<Arguments> cases() {
-        return Stream.of(Event.values()).flatMap(event -> Stream.of(false, true)
-                .flatMap(javaTls -> Stream.of(TlsProfile.TLS_1_2, TlsProfile.TLS_1_3)
-                        .map(protocol -> Arguments.of(event, javaTls, protocol))));
+        return Stream.of(Event.values())
+                .flatMap(event -> Stream.of(false, true)
+                        .flatMap(javaTls -> Stream.of(TlsProfile.TLS_1_2, TlsProfile.TLS_1_3)
+                                .map(protocol -> Arguments.of(event, javaTls, protocol))));
     }
 
     @ParameterizedTest

@@ -9,9 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class RequestOriginTest {
     @ParameterizedTest
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             # Paho for Python, Paho for C, libwebsockets, and two libraries for Arduino
             mq.example:8083, https://mq.example:8083,                   false, PROGRAM
             mq.example:8083, http://MQ.example:8083,                    false, PROGRAM

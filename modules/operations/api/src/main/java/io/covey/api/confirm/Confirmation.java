@@ -7,11 +7,12 @@ import org.jspecify.annotations.Nullable;
 /** The parameters that preview a destructive request, or bind it to its preview. */
 public record Confirmation(
         @Doc("if true, change nothing, and return in `effect` what the request would remove") @Default("false")
-                boolean dryRun,
+        boolean dryRun,
+
         @Doc(
-                        "`effect.confirm` of a dry run of this request, or `effect.next` of its previous slice; the request then removes only what the dry run has covered")
-                @Nullable
-                String confirm) {
+                "`effect.confirm` of a dry run of this request, or `effect.next` of its previous slice; the request then removes only what the dry run has covered")
+        @Nullable
+        String confirm) {
 
     /** Previews a request. */
     public static final Confirmation DRY_RUN = new Confirmation(true, null);

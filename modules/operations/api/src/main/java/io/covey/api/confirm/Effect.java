@@ -10,17 +10,19 @@ import org.jspecify.annotations.Nullable;
 @Doc("what a dry run has found, or what this request has removed")
 public record Effect(
         @Doc(
-                        "the numbers by kind: clients, sessions, messages, retained, delayed, deadLetters, groups, users, roles, tokens or records")
-                Map<String, Long> counts,
+                "the numbers by kind: clients, sessions, messages, retained, delayed, deadLetters, groups, users, roles, tokens or records")
+        Map<String, Long> counts,
+
         @Doc("after a dry run, the value of the parameter confirm; absent if a partition did not respond")
-                @OmitIfNull
-                @Nullable
-                String confirm,
+        @OmitIfNull
+        @Nullable
+        String confirm,
+
         @Doc(
-                        "after a slice of a confirmed request, the value of confirm that continues it within 5 minutes; absent after the last slice")
-                @OmitIfNull
-                @Nullable
-                String next) {
+                "after a slice of a confirmed request, the value of confirm that continues it within 5 minutes; absent after the last slice")
+        @OmitIfNull
+        @Nullable
+        String next) {
 
     /** How long {@link #next} is valid. */
     public static final int NEXT_VALID_MINUTES = 5;
@@ -53,12 +55,11 @@ public record Effect(
 
     /** Describes the number of one kind. */
     public static String describe(String kind, long count) {
-        String plural =
-                switch (kind) {
-                    case RETAINED, DELAYED -> kind + " messages";
-                    case DEAD_LETTERS -> "dead letters";
-                    default -> kind;
-                };
+        String plural = switch (kind) {
+            case RETAINED, DELAYED -> kind + " messages";
+            case DEAD_LETTERS -> "dead letters";
+            default -> kind;
+        };
         return count + " " + (count == 1 ? plural.substring(0, plural.length() - 1) : plural);
     }
 }

@@ -8,14 +8,23 @@ import io.covey.api.binding.PayloadData;
 public record HealthFinding(
         @Doc("a stable name, such as node_excluded") String kind,
         @OneOf({"critical", "warning"}) String severity,
-        @Doc("the name of the responsible node or component, or cluster") String subject,
-        @Doc("a stable name that refines the kind, or empty") String cause,
+
+        @Doc("the name of the responsible node or component, or cluster")
+        String subject,
+
+        @Doc("a stable name that refines the kind, or empty")
+        String cause,
+
         @Doc("how many messages, partitions or clients are affected, or 0; for disk_slow, the milliseconds of a sync;"
-                        + " for blocking_queue, its bytes")
-                long count,
+                + " for blocking_queue, its bytes")
+        long count,
+
         @Doc("in English") String message,
         @Doc("the component's state, or empty") String detail,
-        @Doc("an error text that may quote a message, or empty") @PayloadData(PayloadData.HIDDEN) String error,
+
+        @Doc("an error text that may quote a message, or empty") @PayloadData(PayloadData.HIDDEN)
+        String error,
+
         @Doc("in English") String remedy) {
     public static final String CRITICAL = "critical";
     public static final String WARNING = "warning";

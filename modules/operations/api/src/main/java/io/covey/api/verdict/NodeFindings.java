@@ -121,12 +121,11 @@ final class NodeFindings {
     private void addBlockingQueue(BlockingQueue queue) {
         Long seconds = queue.secondsUntilBlocked();
         boolean blocks = seconds != null && seconds == 0;
-        String subject =
-                switch (queue.kind()) {
-                    case "group" -> "the queue of the group " + queue.name();
-                    case "broadcast" -> "the backlog of the offline subscribers to " + queue.name();
-                    default -> "the queue of the client " + queue.name();
-                };
+        String subject = switch (queue.kind()) {
+            case "group" -> "the queue of the group " + queue.name();
+            case "broadcast" -> "the backlog of the offline subscribers to " + queue.name();
+            default -> "the queue of the client " + queue.name();
+        };
         String topics =
                 "the publishes to " + (queue.filters().isEmpty() ? "its topics" : String.join(", ", queue.filters()));
         String when = seconds == null ? " if the queues grow" : " in about " + approximate(seconds);

@@ -63,9 +63,10 @@ record InstalledRelease(
             return podCount() > 0 ? List.of(template()) : List.of();
         }
         List<Manifest> ready = pods.stream().filter(InstalledRelease::isReady).toList();
-        Stream<Manifest> running = pods.stream().filter(pod -> pod.at("status", "containerStatuses")
-                .item("name", "covey")
-                .isTrue("started"));
+        Stream<Manifest> running = pods.stream()
+                .filter(pod -> pod.at("status", "containerStatuses")
+                        .item("name", "covey")
+                        .isTrue("started"));
         return (ready.isEmpty() ? running.limit(1) : ready.stream())
                 .map(this::settingsOf)
                 .toList();

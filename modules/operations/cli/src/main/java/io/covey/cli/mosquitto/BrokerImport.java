@@ -99,15 +99,14 @@ final class BrokerImport {
         if (!duration.matches()) {
             throw option.invalid("a number followed by h, d, w, m (months) or y");
         }
-        long unitSeconds =
-                switch (duration.group("unit")) {
-                    case "s" -> 1;
-                    case "h" -> 3_600;
-                    case "d" -> DAY_SECONDS;
-                    case "w" -> 7 * DAY_SECONDS;
-                    case "m" -> 30 * DAY_SECONDS;
-                    default -> 365 * DAY_SECONDS;
-                };
+        long unitSeconds = switch (duration.group("unit")) {
+            case "s" -> 1;
+            case "h" -> 3_600;
+            case "d" -> DAY_SECONDS;
+            case "w" -> 7 * DAY_SECONDS;
+            case "m" -> 30 * DAY_SECONDS;
+            default -> 365 * DAY_SECONDS;
+        };
         long seconds = Long.parseLong(duration.group("count")) * unitSeconds;
         if (seconds > 0 && seconds < maximum("mqtt.session.expiry.max")) {
             result.set(

@@ -44,19 +44,17 @@ record CipherString(List<String> suites, List<String> unmatched) {
                 .replaceFirst("(AES...)-SHA", "$1-CBC-SHA")
                 .replace("AES", "AES-");
         String name = ("TLS-" + exchange + "-WITH-" + ianaCipher).replace('-', '_');
-        String ofExchange =
-                switch (exchange) {
-                    case "RSA" -> "RSA kRSA aRSA";
-                    case "DHE-RSA" -> "DH DHE EDH kDHE kEDH aRSA";
-                    default -> "ECDH ECDHE EECDH kECDHE kEECDH " + (exchange.endsWith("RSA") ? "aRSA" : "ECDSA aECDSA");
-                };
-        String ofCipher =
-                switch (parts[1]) {
-                    case "GCM" -> "AES AESGCM TLSv1.2";
-                    case "POLY1305" -> "TLSv1.2";
-                    case "SHA" -> "AES CBC SHA SHA1 " + (exchange.startsWith("EC") ? "TLSv1 TLSv1.0" : "SSLv3");
-                    default -> "AES CBC TLSv1.2 " + parts[1];
-                };
+        String ofExchange = switch (exchange) {
+            case "RSA" -> "RSA kRSA aRSA";
+            case "DHE-RSA" -> "DH DHE EDH kDHE kEDH aRSA";
+            default -> "ECDH ECDHE EECDH kECDHE kEECDH " + (exchange.endsWith("RSA") ? "aRSA" : "ECDSA aECDSA");
+        };
+        String ofCipher = switch (parts[1]) {
+            case "GCM" -> "AES AESGCM TLSv1.2";
+            case "POLY1305" -> "TLSv1.2";
+            case "SHA" -> "AES CBC SHA SHA1 " + (exchange.startsWith("EC") ? "TLSv1 TLSv1.0" : "SSLv3");
+            default -> "AES CBC TLSv1.2 " + parts[1];
+        };
         String own = exchange.equals("RSA") ? cipher : exchange + "-" + cipher;
         String general = cipher.startsWith("AES") ? "ALL DEFAULT HIGH FIPS" : "ALL DEFAULT HIGH";
         return new Suite(

@@ -53,9 +53,10 @@ final class DynamicSecurityImport {
         for (JsonObject group : objects(json, "groups")) {
             String name = text(group, "groupname");
             groups.put(name, group);
-            objects(group, "clients").forEach(member -> memberships
-                    .computeIfAbsent(text(member, "username"), user -> new ArrayList<>())
-                    .add(member.copy().put("groupname", name)));
+            objects(group, "clients")
+                    .forEach(member -> memberships
+                            .computeIfAbsent(text(member, "username"), user -> new ArrayList<>())
+                            .add(member.copy().put("groupname", name)));
         }
         JsonObject defaults = json.getJsonObject("defaultACLAccess");
         DynamicSecurityRules rules =

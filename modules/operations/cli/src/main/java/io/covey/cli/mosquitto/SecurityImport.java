@@ -27,7 +27,10 @@ final class SecurityImport {
     private final Map<Path, MosquittoOption> aclOptions = new HashMap<>();
 
     /** Who may connect, and which ACL applies. */
-    record Policy(boolean anonymous, @Nullable Path passwordFile, @Nullable Path accessFile) {
+    record Policy(
+            boolean anonymous,
+            @Nullable Path passwordFile,
+            @Nullable Path accessFile) {
         Policy withAnonymous(boolean allowed) {
             return new Policy(allowed, passwordFile, accessFile);
         }

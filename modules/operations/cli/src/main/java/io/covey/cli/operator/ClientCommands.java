@@ -140,9 +140,11 @@ public final class ClientCommands {
                     response,
                     certificateExpires == null
                             ? table
-                            : table.column("CERTIFICATE EXPIRES", row -> Objects.requireNonNullElse(
-                                            row.contact().attributes(), Map.<String, String>of())
-                                    .get(CertificateAttributes.EXPIRES)));
+                            : table.column(
+                                    "CERTIFICATE EXPIRES",
+                                    row -> Objects.requireNonNullElse(
+                                                    row.contact().attributes(), Map.<String, String>of())
+                                            .get(CertificateAttributes.EXPIRES)));
             printCursor(response.value().next());
             return reportMissing(response.value().missing());
         }

@@ -106,9 +106,11 @@ public final class SourcesCommand extends AdminCommand {
                 .column("RECEIVED", row -> row.counts().received())
                 .column("PUBLISHED", row -> row.counts().published())
                 .column("UNMATCHED", row -> row.counts().unmatched())
-                .column("SKIPPED", row -> row.counts().skipped().values().stream()
-                        .mapToLong(Long::longValue)
-                        .sum())
+                .column(
+                        "SKIPPED",
+                        row -> row.counts().skipped().values().stream()
+                                .mapToLong(Long::longValue)
+                                .sum())
                 .column("LAG", SourceSummary::lag)
                 .column("LAG SECONDS", SourceSummary::lagSeconds)
                 .column("DEAD LETTERS", SourceSummary::deadLetters)

@@ -183,9 +183,11 @@ public final class StatusCommands {
             new Table<>(differences)
                     .column("KEY", ConfigurationDifference::key)
                     .column("DIFFERS IN", ConfigurationDifference::kind)
-                    .column("NODES THAT AGREE", row -> row.groups().stream()
-                            .map(group -> String.join(", ", group))
-                            .collect(Collectors.joining(" | ")))
+                    .column(
+                            "NODES THAT AGREE",
+                            row -> row.groups().stream()
+                                    .map(group -> String.join(", ", group))
+                                    .collect(Collectors.joining(" | ")))
                     .print();
         }
 

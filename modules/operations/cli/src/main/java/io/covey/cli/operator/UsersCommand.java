@@ -223,9 +223,11 @@ public final class UsersCommand extends AdminCommand {
                         user -> user.deleted() ? "deleted" : user.source() + (user.noPassword() ? ", no password" : ""))
                 .column("ROLES", User::roles)
                 .column("RULES", User::rules)
-                .column("ATTRIBUTES", user -> user.attributes().entrySet().stream()
-                        .map(Object::toString)
-                        .toList());
+                .column(
+                        "ATTRIBUTES",
+                        user -> user.attributes().entrySet().stream()
+                                .map(Object::toString)
+                                .toList());
         System.out.println(
                 table.lines().stream().skip(isFirst ? 0 : 1).collect(Collectors.joining(System.lineSeparator())));
     }

@@ -52,7 +52,10 @@ public final class ConfirmOptions {
      * @param counts the sums over the slices
      */
     public record Outcome<R>(
-            List<ApiResponse<R>> slices, Map<String, Long> counts, boolean dryRun, @Nullable String token) {
+            List<ApiResponse<R>> slices,
+            Map<String, Long> counts,
+            boolean dryRun,
+            @Nullable String token) {
 
         public ApiResponse<R> last() {
             return slices.get(slices.size() - 1);

@@ -1,8 +1,5 @@
 package io.covey.cli.rest;
 
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.Queue;
-
 import io.covey.api.TokensApi;
 import io.covey.api.binding.ApiJson;
 import io.covey.api.binding.Endpoint;
@@ -18,7 +15,9 @@ import java.net.http.HttpResponse;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
@@ -48,7 +47,7 @@ public final class ManagementClient {
 
     private static final Queue<HttpClient> OPEN = new ConcurrentLinkedQueue<>();
 
-private final String address;
+    private final String address;
     private final RequestCredentials credentials;
     private final HttpClient client;
     private final RequestErrors errors;
@@ -76,7 +75,7 @@ private final String address;
             builder.sslContext(trust);
         }
         this.client = builder.build();
-OPEN.add(client);
+        OPEN.add(client);
     }
 
     /** Returns a context that is not initialized. The default one takes a tenth of a second to load ciphers and CAs. */
@@ -89,11 +88,13 @@ OPEN.add(client);
     }
 
     /** Stops all clients. The JVM would wait 300 ms for their selector threads when it exits. */
-public static void stopAll() {
-for (HttpClient open = OPEN.poll(); open != null; open = OPEN.poll()) { open.shutdownNow(); }
-}
+    public static void stopAll() {
+        for (HttpClient open = OPEN.poll(); open != null; open = OPEN.poll()) {
+            open.shutdownNow();
+        }
+    }
 
-private ManagementClient(ManagementClient other, Duration timeout) {
+    private ManagementClient(ManagementClient other, Duration timeout) {
         this.address = other.address;
         this.credentials = other.credentials;
         this.client = other.client;

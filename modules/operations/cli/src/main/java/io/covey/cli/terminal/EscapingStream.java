@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * the log, which escapes its own lines, and the colours of the help.
  */
 final class EscapingStream extends PrintStream {
-    
+
     private final PrintStream target;
 
     EscapingStream(PrintStream target) {

@@ -82,17 +82,14 @@ class ImportCommandTest {
 
     @Test
     void withoutAListenerAnonymousClientsAreServedOnLoopbackOnly() throws IOException {
-        Configuration configuration = imported(
-                """
+        Configuration configuration = imported("""
                 pid_file /run/m.pid
                 persistence true
                 persistence_location /var/lib/mosquitto/
                 log_dest file /var/log/mosquitto/mosquitto.log
                 """);
 
-        assertKeys(
-                configuration,
-                """
+        assertKeys(configuration, """
                 listeners.tcp.host=localhost
                 auth.allow-anonymous=true
                 storage.durability=fsync
@@ -119,8 +116,7 @@ class ImportCommandTest {
     @Test
     void theResultIsNotOpenToOtherIpVersionsOrForClientEvents() throws IOException {
         assertKeys(
-                imported("allow_anonymous true\nlistener 1 0.0.0.0\nlistener 2\nsocket_domain ipv6\nlistener 3"),
-                """
+                imported("allow_anonymous true\nlistener 1 0.0.0.0\nlistener 2\nsocket_domain ipv6\nlistener 3"), """
                 listeners.tcp.address-family=ipv4
                 listeners.tcp-2.address-family=ipv6
                 listeners.tcp-3.address-family=any
@@ -132,9 +128,7 @@ class ImportCommandTest {
 
     @Test
     void aListenerBindsAllAddressesAndDeniesAnonymousClients() throws IOException {
-        assertKeys(
-                imported("listener 1884\npassword_file passwd"),
-                """
+        assertKeys(imported("listener 1884\npassword_file passwd"), """
                 listeners.tcp.host=0.0.0.0
                 listeners.tcp.port=1884
                 auth.allow-anonymous=false
@@ -152,8 +146,7 @@ class ImportCommandTest {
                 (char) 0xFEFF + "max_queued_messages 5\r\nlistener 1883 ::1\r\npassword_file ../passwd\r\n");
         write("conf.d/old.conf.bak", "mount_point x");
 
-        Configuration configuration = imported(
-                """
+        Configuration configuration = imported("""
                 persistence true
                 persistence_location .
                 persistent_client_expiration 2m
@@ -163,9 +156,7 @@ class ImportCommandTest {
                 include_dir conf.d
                 """);
 
-        assertKeys(
-                configuration,
-                """
+        assertKeys(configuration, """
                 listeners.tcp.host=[::1]
                 listeners.websocket.port=8080
                 management.port=8081
@@ -180,9 +171,7 @@ class ImportCommandTest {
 
     @Test
     void aWallboxKeepsTheSecurityOfEachListener() throws IOException {
-        assertKeys(
-                imported(
-                        """
+        assertKeys(imported("""
                 per_listener_settings true
                 listener 1886 localhost
                 allow_anonymous true
@@ -192,9 +181,7 @@ class ImportCommandTest {
                 use_username_as_clientid true
                 listener 0 %s/mqtt.sock
                 allow_anonymous true
-                """
-                                .formatted(directory)),
-                """
+                """.formatted(directory)), """
                 auth.allow-anonymous=false
                 auth.password-file=
                 listeners.tcp.allow-anonymous=true
@@ -213,9 +200,7 @@ class ImportCommandTest {
 
     @Test
     void anEdgeGatewayWithMutualTlsAndABridge() throws IOException {
-        assertKeys(
-                imported(
-                        """
+        assertKeys(imported("""
                 listener 8883
                 certfile listener.crt
                 keyfile unencrypted.key
@@ -239,8 +224,7 @@ class ImportCommandTest {
                 topic time in
                 topic "hall 1/#" both
                 topic "a in b"
-                """),
-                """
+                """), """
                 listeners.tcp.enabled=false
                 listeners.tls.client-ca-file=DIR/listener.crt
                 listeners.tls.certificate-identity-field=subject
@@ -267,10 +251,7 @@ class ImportCommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '>',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '>', textBlock = """
             listener 1883|mount_point a/b|listener 1884|mount_point a-b > line 4: mount_point
             listener 1883|psk_hint h > line 2: psk_hint
             plugin /usr/lib/go-auth.so > line 1: plugin
@@ -325,10 +306,7 @@ class ImportCommandTest {
     }
 
     private void writeDynamicSecurity(String... clients) throws IOException {
-        write(
-                "dynsec.json",
-                ("{'clients':[" + String.join(",", clients) + "],"
-                                + """
+        write("dynsec.json", ("{'clients':[" + String.join(",", clients) + "]," + """
                 'defaultACLAccess':{'publishClientSend':false,'publishClientReceive':false,'subscribe':false},
                 'anonymousGroup':'guests',
                 'groups':[{'groupname':'guests','roles':[{'rolename':'news'}]},
@@ -341,8 +319,7 @@ class ImportCommandTest {
                     {'acltype':'publishClientSend','topic':'home/lock','priority':5,'allow':false},
                     {'acltype':'subscribePattern','topic':'home/#','allow':true},
                     {'acltype':'publishClientReceive','topic':'+/+/state','allow':true}]}]}
-                """)
-                        .replace('\'', '"'));
+                """).replace('\'', '"'));
     }
 
     private boolean allows(String request) {
@@ -392,8 +369,7 @@ class ImportCommandTest {
 
     @Test
     void theFilePluginsOfMosquitto21AreImportedAndItsHttpListenerIsSkipped() throws IOException {
-        Configuration configuration = imported(
-                """
+        Configuration configuration = imported("""
                 global_plugin /usr/lib/mosquitto_password_file.so
                 plugin_opt_password_file passwd
                 plugin_load rules /usr/lib/mosquitto_acl_file.so
@@ -406,9 +382,7 @@ class ImportCommandTest {
                 http_dir /usr/share/mosquitto/dashboard
                 """);
 
-        assertKeys(
-                configuration,
-                """
+        assertKeys(configuration, """
                 listeners.tcp.password-file=DIR/passwd
                 listeners.tcp.access-file=DIR/acl
                 listeners.tcp-1884.password-file=DIR/passwd
@@ -442,9 +416,7 @@ class ImportCommandTest {
     @Test
     void aComposeFileSuppliesTheMountsAndKeepsUnpublishedPortsClosed() throws IOException {
         write(".env", "IMPORTED_PORT=11883");
-        write(
-                "compose.yaml",
-                """
+        write("compose.yaml", """
                 services:
                   backup: {image: restic, volumes: ['.:/source']}
                   mqtt:
@@ -455,9 +427,7 @@ class ImportCommandTest {
                       - {type: bind, source: ./passwd, target: /auth/users}
                 """);
 
-        assertKeys(
-                imported("password_file /auth/users\nlistener 1883\nlistener 1884\nlistener 1885"),
-                """
+        assertKeys(imported("password_file /auth/users\nlistener 1883\nlistener 1884\nlistener 1885"), """
                 auth.password-file=DIR/passwd
                 listeners.tcp.host=0.0.0.0
                 listeners.tcp.port=11883

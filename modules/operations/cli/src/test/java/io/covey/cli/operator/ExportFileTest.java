@@ -20,8 +20,7 @@ class ExportFileTest {
 
     @Test
     void valuesThatYamlCouldMisreadSurviveARoundTrip() throws IOException {
-        JsonObject export = new JsonObject(
-                """
+        JsonObject export = new JsonObject("""
                 {"settings": {"a": "007", "b": "true", "c": "${clientid}", "d": "", "e": "null", "f": " x: #y\\n\\tz "},
                  "passwordFile": "anna:$2b$x\\n\\u8f66\\u95f4:$2b$y\\n", "roles": {"7": ["allow publish #"]},
                  "bans": [{"value": "*\\u001b\\ufeff\\ud83d\\ude00", "until": null}], "users": [{"deleted": true}], "tokens": []}

@@ -87,11 +87,7 @@ class OperatorOutputTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '"',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
                     clients --limit 0 | 400 | limit must be 1         | invalid option: --limit must be 1
                     sessions --max 0  | 400 | limit must be 1         | invalid option: --max must be 1
                     publish a/+ x     | 400 | topic must be a name    | invalid request: topic must be a name
@@ -112,11 +108,7 @@ class OperatorOutputTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '"',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
                     retained a/# --delete           | 200 | {'selected': 3, 'dryRun': true}
                     sessions a* --delete --dry-run  | 200 | {'selected': 3}
                     groups delete g --dry-run       | 400 | {'error': 'this request has no dry run; nothing was changed'}
@@ -126,10 +118,7 @@ class OperatorOutputTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     --role a                     | 0 | changed the existing user u
                     --role b                     | 2 | has other roles; nothing was changed; add --replace
                     --rule x --attribute site=b  | 2 | has other rules and other attributes
@@ -160,8 +149,7 @@ class OperatorOutputTest {
 
     @Test
     void theStatusSaysWhyANodeIsNotReady() throws IOException {
-        String status =
-                """
+        String status = """
                 {'nodes': [{'name': 'a', 'state': 'notReady', 'reasons': ['storage: reading', 'lease: not held']}],
                  'missing': {'nodes': []}}
                 """;
@@ -171,8 +159,7 @@ class OperatorOutputTest {
 
     @Test
     void aClientIsShownWithoutJson() throws IOException {
-        String client =
-                """
+        String client = """
                 {'state': 'away', 'sending': {'reason': 'not connected'}, 'subscriptionList': [], 'history': [],
                  'queue': {'messages': 3, 'bytes': 495, 'oldestAgeSeconds': 45.9, 'waiting': 2, 'inFlight': 1},
                  'drops': {'queue_full': 4, 'expired': 0}}
@@ -251,8 +238,7 @@ class OperatorOutputTest {
 
     @Test
     void statusShowsTheFormatVersionAndWarnsOfDisksNearTheirLimit() throws IOException {
-        String nodes =
-                """
+        String nodes = """
                 {'nodes': [
                   {'name': 'a', 'state': 'ready', 'formatVersion': 8, 'formatVersionSupported': 8,
                    'queuesOnDisk': {'bytes': 1, 'bytesMax': 3145728}},
@@ -271,8 +257,7 @@ class OperatorOutputTest {
 
     @Test
     void statusReportsEvictionsAndRecentDrops() throws IOException {
-        String nodes =
-                """
+        String nodes = """
                 {'nodes': [
                   {'name': 'a', 'state': 'ready', 'evictions': {'messages': 900, 'ageSeconds': 7500}},
                   {'name': 'b', 'state': 'ready', 'evictions': {'messages': 30, 'ageSeconds': 4},
@@ -308,12 +293,10 @@ class OperatorOutputTest {
         return run(
                 "status",
                 200,
-                withVerdict(
-                        """
+                withVerdict("""
                 {'nodes': [{'name': 'a', 'state': 'ready', 'memoryBytes': %d, 'memoryBytesMax': %d,
                   'failoverMemory': {'neededBytes': %d, 'reserveBytes': %d, 'reserveBytesMax': %d}}]}
-                """
-                                .formatted(heldMib << 20, 100 << 20, neededMib << 20, reserveMib << 20, 40 << 20)),
+                """.formatted(heldMib << 20, 100 << 20, neededMib << 20, reserveMib << 20, 40 << 20)),
                 0);
     }
 

@@ -113,15 +113,18 @@ public final class AccessGuard {
         if (recheck == null || context.response().ended() || context.response().closed()) {
             return;
         }
-        context.vertx().setTimer(RECHECK_MILLIS, timer -> Future.fromCompletionStage(
-                        recheck.get(), context.vertx().getOrCreateContext())
-                .onComplete(checked -> {
-                    if (checked.succeeded() && checked.result()) {
-                        endWithCredentials(context, end);
-                    } else {
-                        end.accept("the credentials have expired or were revoked");
-                    }
-                }));
+        context.vertx()
+                .setTimer(
+                        RECHECK_MILLIS,
+                        timer -> Future.fromCompletionStage(
+                                        recheck.get(), context.vertx().getOrCreateContext())
+                                .onComplete(checked -> {
+                                    if (checked.succeeded() && checked.result()) {
+                                        endWithCredentials(context, end);
+                                    } else {
+                                        end.accept("the credentials have expired or were revoked");
+                                    }
+                                }));
     }
 
     private Supplier<CompletableFuture<Boolean>> recheck(AuthorizationHeader given, Grant granted) {

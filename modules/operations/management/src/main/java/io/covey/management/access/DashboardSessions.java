@@ -111,9 +111,10 @@ final class DashboardSessions {
         Caller caller = sessions.find(code);
         return caller == null
                 ? null
-                : new Caller(caller.user(), caller.grant(), () -> caller.recheck()
-                        .get()
-                        .thenApply(valid -> valid && caller.equals(sessions.find(code))));
+                : new Caller(
+                        caller.user(),
+                        caller.grant(),
+                        () -> caller.recheck().get().thenApply(valid -> valid && caller.equals(sessions.find(code))));
     }
 
     /** Returns the unverified token in the request's cookie, or null. */

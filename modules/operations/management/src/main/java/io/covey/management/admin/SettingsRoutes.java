@@ -195,13 +195,17 @@ public final class SettingsRoutes implements Routes {
             send(reply, describe());
             return;
         }
-        clusterRpc.ask(CONFIGURATION, RpcMethod.EMPTY, answers -> answers.all().stream()
-                .filter(answer -> wanted.equals(answer.node()))
-                .findFirst()
-                .ifPresentOrElse(
-                        found -> send(reply, found),
-                        () -> reply.error(
-                                NOT_FOUND, "no response from a node named '" + wanted + "'; see /api/v1/nodes")));
+        clusterRpc.ask(
+                CONFIGURATION,
+                RpcMethod.EMPTY,
+                answers -> answers.all().stream()
+                        .filter(answer -> wanted.equals(answer.node()))
+                        .findFirst()
+                        .ifPresentOrElse(
+                                found -> send(reply, found),
+                                () -> reply.error(
+                                        NOT_FOUND,
+                                        "no response from a node named '" + wanted + "'; see /api/v1/nodes")));
     }
 
     /** Overrides keys on all nodes until they restart, and responds with the nodes that did not apply them. */

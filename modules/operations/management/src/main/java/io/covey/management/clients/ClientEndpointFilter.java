@@ -19,7 +19,11 @@ import org.jspecify.annotations.Nullable;
  * @param expiresSeconds the time within which the client certificate expires
  */
 record ClientEndpointFilter(
-        String user, String address, String listener, String protocol, @OmitIfNull @Nullable Long expiresSeconds) {
+        String user,
+        String address,
+        String listener,
+        String protocol,
+        @OmitIfNull @Nullable Long expiresSeconds) {
     private static final String ALL = "*";
 
     /** Returns whether the filter matches every client, including those whose endpoint is unknown. */

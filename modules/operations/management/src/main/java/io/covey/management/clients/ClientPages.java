@@ -52,7 +52,11 @@ final class ClientPages {
      * @param missing the nodes and partitions that did not respond
      * @param error the error if the listing failed, or null
      */
-    record Page(List<ClientSummary> clients, @Nullable String next, Missing missing, @Nullable String error) {}
+    record Page(
+            List<ClientSummary> clients,
+            @Nullable String next,
+            Missing missing,
+            @Nullable String error) {}
 
     /** Lists the clients whose ids sort after the cursor. */
     void list(ClientFilter filter, String after, int max, QueryDeadline deadline, Consumer<Page> done) {

@@ -35,11 +35,16 @@ final class MessageCountLookup {
     }
 
     void show(ClientPath path, Reply<ClientCounters> reply) {
-        clusterRpc.query(COUNTS, path, NodeReplies.merging(reply, (nodes, missing) -> nodes.stream()
-                .flatMap(node -> node.connections().stream())
-                .findFirst()
-                .map(counts -> new ClientCounters(true, counts.received(), counts.sent(), missing))
-                .orElseGet(() -> new ClientCounters(false, 0, 0, missing))));
+        clusterRpc.query(
+                COUNTS,
+                path,
+                NodeReplies.merging(
+                        reply,
+                        (nodes, missing) -> nodes.stream()
+                                .flatMap(node -> node.connections().stream())
+                                .findFirst()
+                                .map(counts -> new ClientCounters(true, counts.received(), counts.sent(), missing))
+                                .orElseGet(() -> new ClientCounters(false, 0, 0, missing))));
     }
 
     private void countLocally(ClientPath request, Consumer<NodeCounts> respond) {

@@ -126,10 +126,12 @@ public final class BackupRoutes implements Routes {
                     .putHeader("content-type", "application/octet-stream")
                     .putHeader("content-disposition", "attachment; filename=covey.backup");
             if (lineage.succeeded()) {
-                lineage.result().ifPresent(restored -> context.response()
-                        .putHeader(
-                                ClusterApi.RESTORED_HEADER,
-                                restored.origin() + " " + restored.since().getEpochSecond()));
+                lineage.result()
+                        .ifPresent(restored -> context.response()
+                                .putHeader(
+                                        ClusterApi.RESTORED_HEADER,
+                                        restored.origin() + " "
+                                                + restored.since().getEpochSecond()));
             }
             send(context, content);
         });

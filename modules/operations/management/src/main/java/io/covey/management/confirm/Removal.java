@@ -243,9 +243,11 @@ public final class Removal {
         String start = Objects.requireNonNullElse(resumesAfter(), after);
         return surveyed.compose(covered -> countedPages > 1 && !selection.needsOwnRecount()
                         ? Future.succeededFuture(Optional.of(start))
-                        : scan.run(selection, start, selection::pauses, items -> selection
-                                .remove(items, counts)
-                                .onComplete(removed -> audit())))
+                        : scan.run(
+                                selection,
+                                start,
+                                selection::pauses,
+                                items -> selection.remove(items, counts).onComplete(removed -> audit())))
                 .map(next -> {
                     next.ifPresent(this::leaveRest);
                     return finish();

@@ -141,9 +141,11 @@ public final class ExplainRoutes implements Routes {
         Node node = broker.requireServing();
         facts.tenants = node.tenants();
         facts.hidesPayloads = Responses.hidesPayloads(reply.context());
-        FactCollector gathering = new FactCollector(facts, () -> offlineAcl
-                .check(facts, vertx.getOrCreateContext())
-                .onComplete(checked -> validate(reply, facts)));
+        FactCollector gathering = new FactCollector(
+                facts,
+                () -> offlineAcl
+                        .check(facts, vertx.getOrCreateContext())
+                        .onComplete(checked -> validate(reply, facts)));
         gathering.askSession(node.partitionOfClient(facts.client));
         gathering.askHistory();
         gathering.askClues();

@@ -137,12 +137,11 @@ public final class DeadLetterRoutes implements Routes {
             action.accept(queue);
             return;
         }
-        DeadLetterQueue left =
-                switch (id.owner()) {
-                    case SINKS -> withoutReplay(id, SinkLetters::ofSink);
-                    case SOURCES -> withoutReplay(id, SourceLetters::describe);
-                    case GROUPS, INVALID, BACKLOGS, BRIDGES -> groups.deadLetters.of(id);
-                };
+        DeadLetterQueue left = switch (id.owner()) {
+            case SINKS -> withoutReplay(id, SinkLetters::ofSink);
+            case SOURCES -> withoutReplay(id, SourceLetters::describe);
+            case GROUPS, INVALID, BACKLOGS, BRIDGES -> groups.deadLetters.of(id);
+        };
         await(reply, left.count(), letters -> {
             if (letters == 0) {
                 throw notConfigured(id);

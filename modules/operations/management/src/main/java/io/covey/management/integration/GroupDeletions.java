@@ -88,10 +88,11 @@ final class GroupDeletions {
                 Effect.DEAD_LETTERS);
         removal.allowNewMessages(request.force());
         groups.find(request.name())
-                .compose(group -> requireNotInFiles(group, true).compose(silent -> measure(group)
-                        .compose(contents -> removal.isDryRun()
-                                ? Future.succeededFuture(preview(contents, silent, removal))
-                                : delete(request, group, contents, removal, reply))))
+                .compose(group -> requireNotInFiles(group, true)
+                        .compose(silent -> measure(group)
+                                .compose(contents -> removal.isDryRun()
+                                        ? Future.succeededFuture(preview(contents, silent, removal))
+                                        : delete(request, group, contents, removal, reply))))
                 .onComplete(reply::send, removal::fail);
     }
 
@@ -110,9 +111,11 @@ final class GroupDeletions {
     }
 
     private Future<Contents> measure(DeclaredGroup group) {
-        return backlog(group).compose(messages -> DeadLetterRoutes.onLoop(
-                        groups.deadLetters(group).count())
-                .map(deadLetters -> new Contents(messages, group.measured().members(), deadLetters)));
+        return backlog(group)
+                .compose(messages -> DeadLetterRoutes.onLoop(
+                                groups.deadLetters(group).count())
+                        .map(deadLetters ->
+                                new Contents(messages, group.measured().members(), deadLetters)));
     }
 
     private Future<GroupDeleted> delete(

@@ -37,9 +37,10 @@ final class GroupDirectory {
         this.vertx = vertx;
         this.broker = broker;
         this.configured = configured;
-        this.deadLetters = new MessageDeadLetters(broker::serving, millis -> ClusterTime.toInstant(
-                        millis, broker.operatorLoop().clusterMillis())
-                .toEpochMilli());
+        this.deadLetters = new MessageDeadLetters(
+                broker::serving,
+                millis -> ClusterTime.toInstant(millis, broker.operatorLoop().clusterMillis())
+                        .toEpochMilli());
     }
 
     /** Returns this node's declarations by {@code $share/name/filter}. */

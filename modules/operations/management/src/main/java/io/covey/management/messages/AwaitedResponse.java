@@ -165,16 +165,23 @@ final class AwaitedResponse {
     private Future<Boolean> hasOtherRequest(String clientId, @Nullable String id) {
         Promise<Boolean> found = Promise.promise();
         MaintenanceCommand read = new MaintenanceCommand.ReadQueue(clientId, false, QUEUED_MAX);
-        environment.node().command(clientId, read, result -> environment.own().runOnContext(back -> {
-            if (result instanceof Result.QueueContents queue) {
-                found.complete(queue.first().stream()
-                        .filter(entry -> entry.state() != QueueEntry.State.RECEIVED) // it is never sent again
-                        .map(entry -> entry.message().properties())
-                        .anyMatch(each -> hasSameResponseTopic(each) && !Objects.equals(id, Message.idOf(each))));
-            } else {
-                found.fail("the receiver's partition did not respond");
-            }
-        }));
+        environment
+                .node()
+                .command(
+                        clientId,
+                        read,
+                        result -> environment.own().runOnContext(back -> {
+                            if (result instanceof Result.QueueContents queue) {
+                                found.complete(queue.first().stream()
+                                        .filter(entry ->
+                                                entry.state() != QueueEntry.State.RECEIVED) // it is never sent again
+                                        .map(entry -> entry.message().properties())
+                                        .anyMatch(each ->
+                                                hasSameResponseTopic(each) && !Objects.equals(id, Message.idOf(each))));
+                            } else {
+                                found.fail("the receiver's partition did not respond");
+                            }
+                        }));
         return found.future();
     }
 

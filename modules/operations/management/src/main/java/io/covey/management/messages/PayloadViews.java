@@ -43,7 +43,8 @@ public final class PayloadViews {
 
     private record Birth(SparkplugMetrics metrics, long publishedAtMillis) {}
 
-    private record Decoded(@Nullable SparkplugView sparkplug, @Nullable DecodedPayload bySchema) {}
+    private record Decoded(
+            @Nullable SparkplugView sparkplug, @Nullable DecodedPayload bySchema) {}
 
     public PayloadViews(Vertx vertx, RunningBroker broker, Supplier<List<NamedSchema>> schemas) {
         this.vertx = vertx;

@@ -80,9 +80,11 @@ final class WaitingPublishes {
         }
         if (receipts == null) {
             receipts = new OperatorSubscription(
-                    own, RECEIPTS, event -> requests.containsKey(keyOf(event)), this::received, why -> List.copyOf(
-                                    requests.values())
-                            .forEach(each -> each.abandon(why)));
+                    own,
+                    RECEIPTS,
+                    event -> requests.containsKey(keyOf(event)),
+                    this::received,
+                    why -> List.copyOf(requests.values()).forEach(each -> each.abandon(why)));
         }
         waiting.start(receipts, () -> remove(key));
     }

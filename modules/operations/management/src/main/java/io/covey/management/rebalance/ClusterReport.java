@@ -19,7 +19,12 @@ record ClusterReport(List<NodeReport> nodes, List<String> silent) {
      * @param closed the number of connections that the node closed for this request
      * @param run the latest rebalance that the node has coordinated
      */
-    record NodeReport(String node, boolean ready, int connections, int closed, @Nullable RebalanceRun run) {}
+    record NodeReport(
+            String node,
+            boolean ready,
+            int connections,
+            int closed,
+            @Nullable RebalanceRun run) {}
 
     Distribution distribution() {
         Map<String, Integer> connections = new TreeMap<>();

@@ -114,8 +114,8 @@ public final class TopicRoutes implements Routes {
         broker.requireServing().findReceivers(topic, max, new QueryCallback<>() {
             @Override
             public void found(QueryPage<Result.MatchingSubscription> result) {
-                own.runOnContext(
-                        back -> addTransientReceivers(clusterRpc, query, result.first(), deadline, (all, nodes) -> {
+                own.runOnContext(back ->
+                        addTransientReceivers(clusterRpc, query, result.first(), deadline, (all, nodes) -> {
                             int total =
                                     result.total() + all.size() - result.first().size();
                             Missing missing = NodeReplies.missing(nodes, result);
@@ -139,8 +139,8 @@ public final class TopicRoutes implements Routes {
             @Override
             public void found(QueryPage<Result.MatchingSubscription> result) {
                 ReceiverQuery query = new ReceiverQuery(topic, max);
-                own.runOnContext(
-                        back -> addTransientReceivers(clusterRpc, query, result.first(), deadline, (all, nodes) -> {
+                own.runOnContext(back ->
+                        addTransientReceivers(clusterRpc, query, result.first(), deadline, (all, nodes) -> {
                             if (result.missing().isEmpty() && nodes.silent().isEmpty()) {
                                 receivers.complete(all);
                             } else {
@@ -213,11 +213,16 @@ public final class TopicRoutes implements Routes {
         String filter = filter(query.filter());
 
         if (query.order().equals("topic")) {
-            list(reply, filter, wanted(query.contains(), query.olderSeconds()), after, max, page -> views(
-                            page.first(), payloadBytes)
-                    .map(views -> new RetainedList(views, page.next(), Missing.ofPartitions(page.missing())))
-                    .onSuccess(reply::send)
-                    .onFailure(reply::fail));
+            list(
+                    reply,
+                    filter,
+                    wanted(query.contains(), query.olderSeconds()),
+                    after,
+                    max,
+                    page -> views(page.first(), payloadBytes)
+                            .map(views -> new RetainedList(views, page.next(), Missing.ofPartitions(page.missing())))
+                            .onSuccess(reply::send)
+                            .onFailure(reply::fail));
         } else if (after == null) {
             listOldest(
                             new RankedQuery.OldestRetained(
@@ -239,11 +244,12 @@ public final class TopicRoutes implements Routes {
     }
 
     private Future<Rankings.Retained> listOldest(RankedQuery.OldestRetained query, int max) {
-        return rankings.rank(query, max).compose(oldest -> rankings.retained(oldest.first().stream()
-                        .map(RankedQuery.RetainedTopic::topic)
-                        .toList())
-                .map(read -> new Rankings.Retained(
-                        read.messages(), read.missing().plus(Missing.ofPartitions(oldest.missing())))));
+        return rankings.rank(query, max)
+                .compose(oldest -> rankings.retained(oldest.first().stream()
+                                .map(RankedQuery.RetainedTopic::topic)
+                                .toList())
+                        .map(read -> new Rankings.Retained(
+                                read.messages(), read.missing().plus(Missing.ofPartitions(oldest.missing())))));
     }
 
     static String lowerCase(@Nullable String text) {

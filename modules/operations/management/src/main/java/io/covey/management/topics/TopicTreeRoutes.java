@@ -116,7 +116,11 @@ public final class TopicTreeRoutes implements Routes {
     private record NodeValues(List<ValueSample> values) {}
 
     private record NodeBranch(
-            String name, long below, long messages, double messagesPerSecond, @Nullable ValueSample last) {
+            String name,
+            long below,
+            long messages,
+            double messagesPerSecond,
+            @Nullable ValueSample last) {
         NodeBranch plus(NodeBranch other) {
             return new NodeBranch(
                     name,

@@ -233,16 +233,15 @@ final class NodeTracer implements Tracer {
 
     @Override
     public void published(MessageSource source, String clientId, Message message) {
-        String words =
-                switch (source) {
-                    case WILL -> "published as the client's Will Message";
-                    case DELAYED -> "published after its delay";
-                    case REPUBLISH -> "republished by a sink";
-                    case KAFKA -> "read from Kafka by a source";
-                    case EVENT -> "published as a client event";
-                    case CERTIFICATE -> "published as a Sparkplug certificate";
-                    case CLIENT, BRIDGE, REST, PLUGIN -> "published";
-                };
+        String words = switch (source) {
+            case WILL -> "published as the client's Will Message";
+            case DELAYED -> "published after its delay";
+            case REPUBLISH -> "republished by a sink";
+            case KAFKA -> "read from Kafka by a source";
+            case EVENT -> "published as a client event";
+            case CERTIFICATE -> "published as a Sparkplug certificate";
+            case CLIENT, BRIDGE, REST, PLUGIN -> "published";
+        };
         publishing(Kind.RECEIVED, clientId, "", message, word(source), words, "");
     }
 
@@ -332,23 +331,21 @@ final class NodeTracer implements Tracer {
 
     @Override
     public void sinkStep(String publisher, Message message, String sink, Outcome outcome, String reason) {
-        Kind kind =
-                switch (outcome) {
-                    case MATCHED, FULL, NO_OUTPUT, LOOP -> Kind.MATCHED;
-                    case RULE_FAILED -> Kind.FAILED;
-                    case QUEUED -> Kind.QUEUED;
-                    case REJECTED -> message.qos() == QoS.AT_MOST_ONCE ? Kind.DROPPED : Kind.REFUSED;
-                };
-        String words =
-                switch (outcome) {
-                    case MATCHED -> "selected by sink {}";
-                    case FULL -> "selected by sink {}, which is full";
-                    case NO_OUTPUT -> "the rule of sink {} has no output for it";
-                    case LOOP -> "skipped by sink {}, which has republished it before";
-                    case RULE_FAILED -> "the rule of sink {} failed: " + reason;
-                    case QUEUED -> "queued and replicated for sink {}";
-                    case REJECTED -> "not queued for sink {}: the " + reason + " limit is reached";
-                };
+        Kind kind = switch (outcome) {
+            case MATCHED, FULL, NO_OUTPUT, LOOP -> Kind.MATCHED;
+            case RULE_FAILED -> Kind.FAILED;
+            case QUEUED -> Kind.QUEUED;
+            case REJECTED -> message.qos() == QoS.AT_MOST_ONCE ? Kind.DROPPED : Kind.REFUSED;
+        };
+        String words = switch (outcome) {
+            case MATCHED -> "selected by sink {}";
+            case FULL -> "selected by sink {}, which is full";
+            case NO_OUTPUT -> "the rule of sink {} has no output for it";
+            case LOOP -> "skipped by sink {}, which has republished it before";
+            case RULE_FAILED -> "the rule of sink {} failed: " + reason;
+            case QUEUED -> "queued and replicated for sink {}";
+            case REJECTED -> "not queued for sink {}: the " + reason + " limit is reached";
+        };
         boolean qualified = kind == Kind.MATCHED && outcome != Outcome.MATCHED;
         publishing(kind, publisher, "", message, qualified ? word(outcome) : reason, words, sink, sink);
     }

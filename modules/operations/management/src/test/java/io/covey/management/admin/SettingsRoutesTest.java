@@ -83,8 +83,11 @@ class SettingsRoutesTest {
     void open() throws Exception {
         SettingsRoutes first = routes("a", a);
         routes("b", b);
-        port.open(new NamedOperators(), first, router -> new ApiRouter(router)
-                .on(ConfigurationApi.OVERRIDE, (patch, reply) -> first.change(reply, patch.values())));
+        port.open(
+                new NamedOperators(),
+                first,
+                router -> new ApiRouter(router)
+                        .on(ConfigurationApi.OVERRIDE, (patch, reply) -> first.change(reply, patch.values())));
     }
 
     @AfterEach

@@ -18,8 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Keeps users and roles in a file, and applies it repeatedly. */
 @Timeout(120)
 class UserSyncTest {
-    private static final String FILE =
-            """
+    private static final String FILE = """
             roles:
               meter: ['allow publish %{site}/#']
               old: []

@@ -130,10 +130,7 @@ class ClusterRoutesTest {
         JsonObject node = node(new SpillUsage(
                 9, 800, 1_000, 666, 900, 60, List.of(largest), List.of(), new SpillUsage.Copy(4, 2, 1, 50)));
 
-        assertThat(node.getJsonObject("queuesOnDisk"))
-                .isEqualTo(
-                        new JsonObject(
-                                """
+        assertThat(node.getJsonObject("queuesOnDisk")).isEqualTo(new JsonObject("""
                         {"messages": 9, "bytes": 800, "bytesMax": 1000, "fileBytes": 900, "secondsUntilFull": 60,
                          "largest": [{"name": "backend", "shared": false, "messages": 7, "bytes": 700}], "warningBytes": 666,
                          "missingMessages": 4, "incompletePartitions": 2, "stalledPartitions": 1, "copiedBytes": 50}

@@ -52,12 +52,17 @@ class ParameterCheckTest {
 
     @BeforeEach
     void open() throws Exception {
-        port.open(new NamedOperators(), router -> RestApi.endpoints()
-                .forEach(endpoint -> new ApiRouter(router).route(endpoint).handler(context -> {
-                    ParameterCheck.check(context, endpoint);
-                    handled.add(context.request().uri() + (ParameterCheck.isDryRun(context) ? " dry" : ""));
-                    context.end();
-                })));
+        port.open(
+                new NamedOperators(),
+                router -> RestApi.endpoints()
+                        .forEach(endpoint -> new ApiRouter(router)
+                                .route(endpoint)
+                                .handler(context -> {
+                                    ParameterCheck.check(context, endpoint);
+                                    handled.add(
+                                            context.request().uri() + (ParameterCheck.isDryRun(context) ? " dry" : ""));
+                                    context.end();
+                                })));
     }
 
     @AfterEach

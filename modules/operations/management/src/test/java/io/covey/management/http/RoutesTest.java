@@ -29,7 +29,9 @@ class RoutesTest {
         port.close();
     }
 
-    record Echo(@Range(min = 1, max = 9) @Default("1") int times, @Body Map<String, String> body) {}
+    record Echo(
+            @Range(min = 1, max = 9) @Default("1") int times,
+            @Body Map<String, String> body) {}
 
     private static void echo(Router router) {
         new ApiRouter(router).on(Endpoint.post("/echo").build(Echo.class, JsonObject.class), (echo, reply) -> {

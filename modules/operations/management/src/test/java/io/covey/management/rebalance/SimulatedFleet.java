@@ -144,16 +144,18 @@ final class SimulatedFleet {
                 if (node.silent) {
                     result.silent().add(node.name());
                 } else {
-                    node.rebalancer.handle(request, reply -> result.nodes()
-                            .add(
-                                    node.hidesRun
-                                            ? new ClusterReport.NodeReport(
-                                                    reply.node(),
-                                                    reply.ready(),
-                                                    reply.connections(),
-                                                    reply.closed(),
-                                                    null)
-                                            : reply));
+                    node.rebalancer.handle(
+                            request,
+                            reply -> result.nodes()
+                                    .add(
+                                            node.hidesRun
+                                                    ? new ClusterReport.NodeReport(
+                                                            reply.node(),
+                                                            reply.ready(),
+                                                            reply.connections(),
+                                                            reply.closed(),
+                                                            null)
+                                                    : reply));
                 }
             }
             done.accept(result);

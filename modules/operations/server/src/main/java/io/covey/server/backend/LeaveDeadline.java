@@ -16,7 +16,7 @@ final class LeaveDeadline {
     private static final long GRACE_MILLIS_MIN = 30_000;
 
     /** A tenth of any further grace period is left for the exit, which is slow with a large heap. */
-private static final int EXIT_SHARE = 10;
+    private static final int EXIT_SHARE = 10;
 
     private final LongSupplier clockMillis;
     private long deadline;

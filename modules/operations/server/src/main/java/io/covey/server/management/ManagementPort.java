@@ -184,7 +184,8 @@ public final class ManagementPort {
         if (check != null) {
             metrics.addConfigurationValid(() -> check.error().isEmpty());
             vertx.setPeriodic(
-                    NextStartCheck.POLL_MILLIS, timer -> vertx.executeBlocking(Executors.callable(check::poll), false)
+                    NextStartCheck.POLL_MILLIS,
+                    timer -> vertx.executeBlocking(Executors.callable(check::poll), false)
                             .onFailure(bug -> LOG.error("failed to check the files for the next start", bug)));
         }
     }
@@ -277,10 +278,12 @@ public final class ManagementPort {
     }
 
     private void watchSinks(ClusterRpc rpc) {
-        MissingSinks missing = new MissingSinks(rpc, () -> sinks.status().stream()
-                .filter(SinkStatus::enabled)
-                .map(SinkStatus::name)
-                .toList());
+        MissingSinks missing = new MissingSinks(
+                rpc,
+                () -> sinks.status().stream()
+                        .filter(SinkStatus::enabled)
+                        .map(SinkStatus::name)
+                        .toList());
         metrics.addSinks(missing::report);
         vertx.setPeriodic(MissingSinks.POLL_MILLIS, timer -> missing.poll());
     }
@@ -342,8 +345,12 @@ public final class ManagementPort {
         List<Routes> all = new ArrayList<>(List.of(
                 new DashboardRoutes(),
                 new ManualRoutes(),
-                new TraceRoutes(vertx, rpc, node, settings.nodeName(), () -> effectiveConfiguration()
-                        .get(NodeKeys.LOG_HIDE_USER_NAMES)),
+                new TraceRoutes(
+                        vertx,
+                        rpc,
+                        node,
+                        settings.nodeName(),
+                        () -> effectiveConfiguration().get(NodeKeys.LOG_HIDE_USER_NAMES)),
                 new ExplainRoutes(
                         vertx, rpc, histories, node, node, metrics, sinks, reports, load, administration.chain()),
                 new OpenApiRoutes(settings.nodeName(), cluster),
@@ -396,8 +403,11 @@ public final class ManagementPort {
                 new GroupRoutes(vertx, node, rpc, this::effectiveConfiguration, groups::configured, overrides);
         all.add(groupRoutes);
         all.add(new DeadLetterRoutes(
-                node, sinks::deadLetterQueue, sources::deadLetterQueue, groupRoutes, () -> effectiveConfiguration()
-                        .names("bridges")));
+                node,
+                sinks::deadLetterQueue,
+                sources::deadLetterQueue,
+                groupRoutes,
+                () -> effectiveConfiguration().names("bridges")));
         all.add(new TenantRoutes(
                 node, this::effectiveConfiguration, overrides, new TenantAccounts(requests, administration.chain())));
         all.add(new SinkRoutes(node, rpc, roster, sinks, overrides));

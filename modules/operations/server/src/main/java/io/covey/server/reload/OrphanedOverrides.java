@@ -62,16 +62,15 @@ final class OrphanedOverrides {
         if (!entry.startsWith("sinks.")) {
             return true;
         }
-        boolean hasTarget =
-                switch (valueOf.apply("type").toLowerCase(Locale.ROOT)) {
-                    case "" -> has.test("url") && !valueOf.apply("url").startsWith("jdbc:"); // the default type is http
-                    case "http" -> has.test("url");
-                    case "sql" -> has.test("url") && has.test("statement");
-                    case "kafka" -> has.test("servers") && has.test("topic");
-                    case "plugin" -> has.test("plugin");
-                    case "republish" -> has.test("topic");
-                    default -> true; // validation reports it
-                };
+        boolean hasTarget = switch (valueOf.apply("type").toLowerCase(Locale.ROOT)) {
+            case "" -> has.test("url") && !valueOf.apply("url").startsWith("jdbc:"); // the default type is http
+            case "http" -> has.test("url");
+            case "sql" -> has.test("url") && has.test("statement");
+            case "kafka" -> has.test("servers") && has.test("topic");
+            case "plugin" -> has.test("plugin");
+            case "republish" -> has.test("topic");
+            default -> true; // validation reports it
+        };
         return hasTarget && (has.test("sql") || has.test("topics"));
     }
 }

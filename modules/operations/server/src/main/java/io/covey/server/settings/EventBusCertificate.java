@@ -63,8 +63,9 @@ public final class EventBusCertificate {
     /** Registers the metric for the certificate's expiry. */
     public static void registerMetrics(Supplier<@Nullable ClusterSettings> active, BrokerMetrics metrics) {
         if (tlsOf(active.get()) != null) {
-            metrics.addCertificate(METRIC_LABEL, () -> Objects.requireNonNull(tlsOf(active.get()))
-                    .expires());
+            metrics.addCertificate(
+                    METRIC_LABEL,
+                    () -> Objects.requireNonNull(tlsOf(active.get())).expires());
         }
     }
 

@@ -254,16 +254,15 @@ public final class ListenerCertificates {
         HealthFinding finding = problem.locksOut()
                 ? FindingKind.CLIENTS_LOCKED_OUT.of(subject, subject + " locks clients out: " + problem.message())
                 : FindingKind.LOCKOUT_RISK.of(subject, subject + " may lock clients out: " + problem.message());
-        String remedy =
-                switch (problem.cause()) {
-                    case CA ->
-                        "Renew the CA's certificate in " + ListenerKeys.CLIENT_CA_FILE.named(listener)
-                                + ", or in the clients that send it. ";
-                    case REVOCATION_LIST ->
-                        "Put the current list of each CA that issues client certificates into "
-                                + ListenerKeys.CRL_FILE.named(listener) + ". ";
-                    case CLIENT_CERTIFICATES -> "Renew their certificates, and check the node's clock. ";
-                };
+        String remedy = switch (problem.cause()) {
+            case CA ->
+                "Renew the CA's certificate in " + ListenerKeys.CLIENT_CA_FILE.named(listener)
+                        + ", or in the clients that send it. ";
+            case REVOCATION_LIST ->
+                "Put the current list of each CA that issues client certificates into "
+                        + ListenerKeys.CRL_FILE.named(listener) + ". ";
+            case CLIENT_CERTIFICATES -> "Renew their certificates, and check the node's clock. ";
+        };
         return finding.withCause(problem.cause().name().toLowerCase(Locale.ROOT))
                 .withRemedy(remedy + finding.remedy());
     }

@@ -38,18 +38,16 @@ final class ListenerReader {
         ListenerSockets.check(configuration);
         List<ListenerSettings> listeners = new ArrayList<>();
         for (Configuration.Listener listener : configuration.listeners()) {
-            ListenerSettings settings =
-                    switch (listener.type()) {
-                        case "unix" ->
-                            ListenerSettings.unix(listener.name(), ListenerSockets.read(configuration, listener));
-                        case "tcp", "tls" ->
-                            ListenerSettings.tcp(listener.name(), listener.host(), listener.port())
-                                    .on(ListenAddresses.of(listener.host()));
-                        case "websocket", "secure-websocket" ->
-                            ListenerSettings.webSocket(listener.name(), listener.host(), listener.port())
-                                    .on(ListenAddresses.of(listener.host()));
-                        default -> throw new IllegalStateException("unknown listener type " + listener.type());
-                    };
+            ListenerSettings settings = switch (listener.type()) {
+                case "unix" -> ListenerSettings.unix(listener.name(), ListenerSockets.read(configuration, listener));
+                case "tcp", "tls" ->
+                    ListenerSettings.tcp(listener.name(), listener.host(), listener.port())
+                            .on(ListenAddresses.of(listener.host()));
+                case "websocket", "secure-websocket" ->
+                    ListenerSettings.webSocket(listener.name(), listener.host(), listener.port())
+                            .on(ListenAddresses.of(listener.host()));
+                default -> throw new IllegalStateException("unknown listener type " + listener.type());
+            };
             TlsSettings tls = ListenerCertificates.of(configuration, listener);
             ListenerSettings plain = settings.with(limits)
                     .withFamily(AddressFamily.valueOf(configuration

@@ -55,12 +55,11 @@ final class ListenerSockets {
         if (configuration.get(proxyProtocol)) {
             throw configuration.notAllowed(proxyProtocol, "true", "false, because the listener's type is unix");
         }
-        String permissions =
-                switch (configuration.get(ListenerKeys.SOCKET_ACCESS.named(name))) {
-                    case "owner" -> "rw-------";
-                    case "all" -> "rw-rw-rw-";
-                    default -> "rw-rw----";
-                };
+        String permissions = switch (configuration.get(ListenerKeys.SOCKET_ACCESS.named(name))) {
+            case "owner" -> "rw-------";
+            case "all" -> "rw-rw-rw-";
+            default -> "rw-rw----";
+        };
         return new UnixSocket(Path.of(file), PosixFilePermissions.fromString(permissions));
     }
 }

@@ -100,8 +100,9 @@ class NodeBridgesTest {
 
         bridges.reconfigure(configuration("address=mqtt://127.0.0.2"));
 
-        assertThat(bridges.list()).singleElement().satisfies(bridge -> assertThat(bridge.toString())
-                .contains("127.0.0.2"));
+        assertThat(bridges.list())
+                .singleElement()
+                .satisfies(bridge -> assertThat(bridge.toString()).contains("127.0.0.2"));
         assertThat(metrics.scrape()).doesNotContain("covey_certificate_expiry_seconds");
     }
 }

@@ -10,7 +10,13 @@ import org.jspecify.annotations.Nullable;
  * @param filter the filter to subscribe to after connecting, or null
  * @param version 4 for MQTT 3.1.1, 5 for 5.0
  */
-public record ClientSpec(String clientId, boolean clean, boolean kept, @Nullable String filter, int qos, int version) {
+public record ClientSpec(
+        String clientId,
+        boolean clean,
+        boolean kept,
+        @Nullable String filter,
+        int qos,
+        int version) {
 
     public static ClientSpec publisher(String clientId, int version) {
         return new ClientSpec(clientId, true, false, null, 0, version);

@@ -87,8 +87,10 @@ public final class LoopGroup implements AutoCloseable {
         for (Connection connection : connections) {
             connection.loop.submit(connection::disconnect);
         }
-        await("waiting for the broker to close after DISCONNECT", timeoutSeconds, () -> connections.stream()
-                .allMatch(connection -> connection.state() == Connection.State.CLOSED));
+        await(
+                "waiting for the broker to close after DISCONNECT",
+                timeoutSeconds,
+                () -> connections.stream().allMatch(connection -> connection.state() == Connection.State.CLOSED));
     }
 
     /**

@@ -57,8 +57,9 @@ final class AdministrationFeatures {
         };
         bench.onCovey(Map.of("access.file", file), node -> {
             steps.run(node);
-            bench.time(node, REST, "reload, by ACL rules", count).per(count).repeat(run -> node.rest()
-                    .call("POST", "/reload", Map.of()));
+            bench.time(node, REST, "reload, by ACL rules", count)
+                    .per(count)
+                    .repeat(run -> node.rest().call("POST", "/reload", Map.of()));
         });
         bench.onMosquitto("acl_file " + file, steps);
     }

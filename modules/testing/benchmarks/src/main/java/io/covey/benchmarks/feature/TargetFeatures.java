@@ -45,11 +45,18 @@ final class TargetFeatures {
                     "sinks.plugin.plugin", "bench/discard");
             bench.onCovey(settings, node -> {
                 MessageFeatures.baseline(bench, node);
-                bursts(node, "http", http::rows, burst -> bench.time(node, MQTT, "HTTP sink, by burst", burst)
-                        .against(STREAM));
-                bursts(node, "plugin", () -> delivered(node, "plugin"), burst -> bench.time(
-                                node, MQTT, "plugin sink, by burst", burst)
-                        .against(STREAM));
+                bursts(
+                        node,
+                        "http",
+                        http::rows,
+                        burst -> bench.time(node, MQTT, "HTTP sink, by burst", burst)
+                                .against(STREAM));
+                bursts(
+                        node,
+                        "plugin",
+                        () -> delivered(node, "plugin"),
+                        burst -> bench.time(node, MQTT, "plugin sink, by burst", burst)
+                                .against(STREAM));
             });
         }
         if (!bench.options.postgres.isEmpty()) {
@@ -108,12 +115,19 @@ final class TargetFeatures {
             CopyManager copy = connection.unwrap(PGConnection.class).getCopyAPI();
             bench.onCovey(settings, node -> {
                 Rows rows = () -> delivered(node, "sql");
-                bursts(node, "sql", rows, burst -> bench.time(node, MQTT, "SQL sink, by burst", burst)
-                        .against(STREAM));
-                bursts(node, "sql", rows, burst -> bench.time(
-                                node, MQTT, "PostgreSQL's time for the sink, by burst", burst)
-                        .of(database)
-                        .against(COPY));
+                bursts(
+                        node,
+                        "sql",
+                        rows,
+                        burst -> bench.time(node, MQTT, "SQL sink, by burst", burst)
+                                .against(STREAM));
+                bursts(
+                        node,
+                        "sql",
+                        rows,
+                        burst -> bench.time(node, MQTT, "PostgreSQL's time for the sink, by burst", burst)
+                                .of(database)
+                                .against(COPY));
                 for (int burst : BURSTS) {
                     String text = Bench.lines(burst, i -> "2026-01-01 00:00:00.123+00\tpublisher\t71.25\t1480");
                     bench.time(node, MQTT, "PostgreSQL's time for COPY, by burst", burst)
@@ -142,9 +156,12 @@ final class TargetFeatures {
                 "sinks.kafka.topic", "features");
         bench.onCovey(
                 sink,
-                node -> bursts(node, "kafka", () -> delivered(node, "kafka"), burst -> bench.time(
-                                node, MQTT, "Kafka sink, by burst", burst)
-                        .against(STREAM)));
+                node -> bursts(
+                        node,
+                        "kafka",
+                        () -> delivered(node, "kafka"),
+                        burst -> bench.time(node, MQTT, "Kafka sink, by burst", burst)
+                                .against(STREAM)));
         Map<String, Object> source = Map.of(
                 "sources.commands.servers", servers,
                 "sources.commands.topics", "readings",

@@ -24,9 +24,19 @@ final class WebSocketStreams {
 
     static BlockingClient open(int port) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        String request = String.join("\r\n", "GET /mqtt HTTP/1.1", "Host: localhost", "Upgrade: websocket", "Connection: Upgrade", "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==", "Sec-WebSocket-Version: 13", "Sec-WebSocket-Protocol: mqtt", "", "");
-socket.getOutputStream().write(request.getBytes(UTF_8));
-DataInputStream in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
+        String request = String.join(
+                "\r\n",
+                "GET /mqtt HTTP/1.1",
+                "Host: localhost",
+                "Upgrade: websocket",
+                "Connection: Upgrade",
+                "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==",
+                "Sec-WebSocket-Version: 13",
+                "Sec-WebSocket-Protocol: mqtt",
+                "",
+                "");
+        socket.getOutputStream().write(request.getBytes(UTF_8));
+        DataInputStream in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
         int lastBytes = 0;
         while (lastBytes != END_OF_HEADERS) {
             lastBytes = lastBytes << 8 | in.readUnsignedByte();

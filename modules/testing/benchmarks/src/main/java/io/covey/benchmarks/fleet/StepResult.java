@@ -42,8 +42,7 @@ record StepResult(
     }
 
     static String table(List<StepResult> results) {
-        StringBuilder table = new StringBuilder(
-                """
+        StringBuilder table = new StringBuilder("""
                           duration listening   ready recovered no PUBACK   PUBACK wait, ms  stayed connected leases  closed timeouts
                 step             s         s       s         s        ms      p99      max      p99      max   lost
                 """);

@@ -40,8 +40,7 @@ public class ValidationBenchmark {
             "{\"device\":\"pump-%d\",\"ts\":%d,\"temp\":%d.%d,\"humidity\":48.25,\"rpm\":%d,\"mode\":\"auto\","
                     + "\"ok\":true,\"firmware\":\"2.14.1-rc.12\",\"location\":{\"lat\":52.52001,\"lon\":13.40495},"
                     + "\"tags\":[\"north\",\"line-7\"]}";
-    private static final String SCHEMA =
-            """
+    private static final String SCHEMA = """
             {"type": "object", "required": ["device", "ts", "temp"], "additionalProperties": false, "properties": {
               "device": {"type": "string", "maxLength": 32},
               "ts": {"type": "integer", "minimum": 0},

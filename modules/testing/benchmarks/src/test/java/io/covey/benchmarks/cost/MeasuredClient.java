@@ -79,13 +79,12 @@ final class MeasuredClient implements ClientConnection {
     public void send(ControlPacket packet) {
         PacketEncoder.encode(packet, VERSION, encoded.clear());
         byte[] bytes = encoded.array();
-        boolean successful =
-                switch (bytes[0] & 0xFF) {
-                    case CONNACK -> bytes[3] == 0;
-                    case SUBACK -> bytes[4] >= 0;
-                    case PUBACK -> true;
-                    default -> false;
-                };
+        boolean successful = switch (bytes[0] & 0xFF) {
+            case CONNACK -> bytes[3] == 0;
+            case SUBACK -> bytes[4] >= 0;
+            case PUBACK -> true;
+            default -> false;
+        };
         if (!successful) {
             throw new AssertionError("unexpected packet: " + packet);
         }

@@ -35,8 +35,7 @@ class StepTest {
 
     @Test
     void aStepReportsTheMemoryOfEachNodeAndOnlyItsOwnRejections() {
-        String metrics =
-                """
+        String metrics = """
                 covey_buckets_bytes 5.0E8
                 covey_buckets_limit_bytes 2.0E9
                 mqtt_publishes_refused_total{reason="a"} 3.0

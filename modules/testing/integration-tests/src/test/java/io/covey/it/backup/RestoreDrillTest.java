@@ -146,8 +146,9 @@ class RestoreDrillTest {
         for (int i = 0; i < count; i++) {
             commands.sendLater("key" + i, new byte[] {'c'}).get();
         }
-        Waiting.untilDone("production has all commands", () -> assertThat(queued(production))
-                .isEqualTo(expected));
+        Waiting.untilDone(
+                "production has all commands",
+                () -> assertThat(queued(production)).isEqualTo(expected));
     }
 
     @Test
@@ -173,8 +174,9 @@ class RestoreDrillTest {
         sendCommands(100);
         covey(0, production, "publish", "-t", "plant/1", "-m", "from production");
 
-        Waiting.untilDone("the sink has delivered", () -> assertThat(kafka.read("archive"))
-                .containsExactly("from production"));
+        Waiting.untilDone(
+                "the sink has delivered",
+                () -> assertThat(kafka.read("archive")).containsExactly("from production"));
         assertThat(queued(copy)).isEqualTo(10);
         assertThat(copy.get("/api/v1/bridges")).doesNotContain("hub");
         copy.kill();
@@ -189,8 +191,9 @@ class RestoreDrillTest {
 
         store.stallAfter(50_000);
         Process interrupted = backup.start();
-        Waiting.untilDone("half of the file is uploaded", () -> assertThat(store.isStalled())
-                .isTrue());
+        Waiting.untilDone(
+                "half of the file is uploaded",
+                () -> assertThat(store.isStalled()).isTrue());
         interrupted.children().forEach(ProcessHandle::destroyForcibly);
         assertThat(interrupted.waitFor()).isEqualTo(2);
         store.stallAfter(Long.MAX_VALUE);
@@ -276,8 +279,9 @@ class RestoreDrillTest {
         Files.delete(data.resolve("copy").resolve(BackupRestore.DRILL_FILE));
         NodeProcess promoted = startNode("node", data.resolve("copy"), settings);
         promoted.awaitReady();
-        Waiting.untilDone("the sink has delivered", () -> assertThat(kafka.read("promoted"))
-                .contains("during the drill"));
+        Waiting.untilDone(
+                "the sink has delivered",
+                () -> assertThat(kafka.read("promoted")).contains("during the drill"));
         String written = covey(0, promoted, "backup", "--store=" + backups);
         promoted.kill();
 

@@ -223,14 +223,17 @@ class DegradedNodeTest {
                         .contains(
                                 "covey_health_findings{cause=\"disk_stalled\",kind=\"node_excluded\",severity=\"critical\",subject=\"node3\"}"));
 
-        Waiting.untilDone("node3 blames only itself", () -> assertThat(findings(cluster.node(2)))
-                .contains("node_excluded node3 disk_stalled")
-                .allMatch(each -> each.contains("node3")));
+        Waiting.untilDone(
+                "node3 blames only itself",
+                () -> assertThat(findings(cluster.node(2)))
+                        .contains("node_excluded node3 disk_stalled")
+                        .allMatch(each -> each.contains("node3")));
 
         cluster.node(1).kill();
 
-        Waiting.untilDone("node3 may rejoin", () -> assertThat(cluster.node(0).log())
-                .contains("the cluster needs it for a quorum"));
+        Waiting.untilDone(
+                "node3 may rejoin",
+                () -> assertThat(cluster.node(0).log()).contains("the cluster needs it for a quorum"));
         faults.heal();
         traffic.awaitProgress(500);
         traffic.finishAndVerify(1_000);
@@ -300,8 +303,9 @@ class DegradedNodeTest {
         long began = System.nanoTime();
         faults.degrade(victim, fault, peer);
 
-        Waiting.until(fault + " leads to an exclusion", () -> findings(witness).stream()
-                .anyMatch(each -> each.startsWith(finding)));
+        Waiting.until(
+                fault + " leads to an exclusion",
+                () -> findings(witness).stream().anyMatch(each -> each.startsWith(finding)));
         Waiting.until("the full rate returns after " + fault, () -> acknowledgedInASecond() >= rateBefore * 0.8);
         TimeBounds.check("full rate after " + fault, (System.nanoTime() - began) / 1e6 - 1_000, PROGRESS_MILLIS_MAX);
 

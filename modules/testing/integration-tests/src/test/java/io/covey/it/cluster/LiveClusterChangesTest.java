@@ -55,8 +55,10 @@ class LiveClusterChangesTest {
         NodeProcess process = cluster.node(node);
         write(node, format, secret, former);
         process.hangUp();
-        Waiting.untilDone("the secret is reloaded", () -> assertThat(process.log())
-                .contains("cluster secret reloaded; acceptsFormerSecret=" + !former.isEmpty()));
+        Waiting.untilDone(
+                "the secret is reloaded",
+                () -> assertThat(process.log())
+                        .contains("cluster secret reloaded; acceptsFormerSecret=" + !former.isEmpty()));
         assertThat(process.log()).doesNotContain("require a restart", "reload failed");
     }
 

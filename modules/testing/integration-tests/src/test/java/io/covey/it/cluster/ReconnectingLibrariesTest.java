@@ -37,8 +37,7 @@ class ReconnectingLibrariesTest {
     private static final List<String> CLIENT_IDS =
             List.of("mqttjs4", "mqttjs5", "mosquitto5", "mosquitto311", "paho", "hivemq");
 
-    private static final String MQTT_JS =
-            """
+    private static final String MQTT_JS = """
             for (const protocolVersion of [4, 5]) {
               require('mqtt')
                 .connect(process.argv[1], { clientId: `mqttjs${protocolVersion}`, protocolVersion, username: 'u', password: 'p' })

@@ -58,9 +58,11 @@ class ZoneKilledTest {
             for (int i = 0; i < SESSIONS; i++) {
                 probe.accepted(probe.connect("s" + i).persistent(), true).disconnect();
             }
-            Waiting.until("the new risk is reported", () -> zones(survivor)
-                    .equals("losing zone b would leave too few nodes to serve clients;"
-                            + " losing zone c would leave too few nodes to serve clients"));
+            Waiting.until(
+                    "the new risk is reported",
+                    () -> zones(survivor)
+                            .equals("losing zone b would leave too few nodes to serve clients;"
+                                    + " losing zone c would leave too few nodes to serve clients"));
             assertThat(survivor.get("/metrics"))
                     .contains("covey_zone_loss_risk{risk=\"data\"} 0.0", "covey_zone_loss_risk{risk=\"quorum\"} 2.0");
             assertThat(survivor.get("/api/v1/nodes").replaceAll("\\s", ""))

@@ -40,8 +40,7 @@ class ConsoleTest {
     private static final int BANNED = 0x8A;
 
     /** Withholds the next list of clients from the page until {@code releaseResponse()} is called. */
-    private static final String DELAY_NEXT_CLIENT_LIST =
-            """
+    private static final String DELAY_NEXT_CLIENT_LIST = """
             const original = window.fetch;
             window.fetch = async (url, options) => {
               if (!url.startsWith('api/v1/clients?')) {
@@ -249,14 +248,12 @@ class ConsoleTest {
             probe.client("lamp").subscribe("axe/set", 1).retain("axe/lamp", "on", 1);
             List<String> violations = new ArrayList<>();
             // The long lists are filtered, because axe-core's time grows with the number of rows.
-            String pages =
-                    """
+            String pages = """
                     overview node clients?clientId=lamp client?id=%s refusals topics?topic=axe/lamp traffic
                     retained?contains=axe delayed subscriptions groups receivers?topic=axe/set messages bridges sinks
                     sources
                     users acl bans tokens listeners backup configuration?search=queue changes
-                    """
-                            .formatted(probe.id("lamp"));
+                    """.formatted(probe.id("lamp"));
             for (String page : pages.strip().split("\\s+", -1)) {
                 browser.go(page);
                 browser.settled();
@@ -311,9 +308,11 @@ class ConsoleTest {
             assertThat(list("clients?clientId=meter&queued=true", "clients")).isEmpty();
 
             browser.go("clients?clientId=meter1");
-            Waiting.until("another filter has cleared the selection", () -> browser.driver
-                    .findElements(By.cssSelector(".selected-rows"))
-                    .isEmpty());
+            Waiting.until(
+                    "another filter has cleared the selection",
+                    () -> browser.driver
+                            .findElements(By.cssSelector(".selected-rows"))
+                            .isEmpty());
         }
     }
 
@@ -392,8 +391,9 @@ class ConsoleTest {
                 .contains("CN=broker", "node1, node2, node3");
         browser.named("node2").click();
         browser.awaitText("Owned partitions");
-        assertThat(list("listeners", "listeners")).hasSize(6).noneMatch(each -> each.encode()
-                .contains(":0\""));
+        assertThat(list("listeners", "listeners"))
+                .hasSize(6)
+                .noneMatch(each -> each.encode().contains(":0\""));
     }
 
     @Test
@@ -469,8 +469,10 @@ class ConsoleTest {
         cluster.node(2).kill();
         browser.awaitText("This message is no longer retained");
         for (String path : List.of("topics?prefix=tele/", "topics/search?contains=tele/")) {
-            Waiting.until("all partitions respond", () -> JsonObject.of("nodes", List.of("node3"), "partitions", 0)
-                    .equals(get(path).getJsonObject("missing")));
+            Waiting.until(
+                    "all partitions respond",
+                    () -> JsonObject.of("nodes", List.of("node3"), "partitions", 0)
+                            .equals(get(path).getJsonObject("missing")));
             assertThat(get(path).encode()).contains("Offline", "Live", "Same").doesNotContain("Online", "Stored");
         }
         assertThat(list("topics/values?topic=tele/changed", "values"))

@@ -31,8 +31,7 @@ class DashboardActionsTest extends DashboardFixture {
     private static final int LAST = Integer.MAX_VALUE;
 
     /** Withholds the response to the next confirmed request until {@code releaseResponse()} is called. */
-    private static final String DELAY_NEXT_CONFIRMATION =
-            """
+    private static final String DELAY_NEXT_CONFIRMATION = """
             const original = window.fetch;
             window.fetch = async (url, options) => {
               if (!url.includes('confirm=')) {
@@ -46,8 +45,7 @@ class DashboardActionsTest extends DashboardFixture {
             """;
 
     /** Passes on as many confirmed requests as the first argument says, and gives the next one the second argument's status. */
-    private static final String FAIL_CONFIRMATION =
-            """
+    private static final String FAIL_CONFIRMATION = """
             const original = window.fetch;
             let [passed, status] = arguments;
             window.fetch = (url, options) => {
@@ -63,8 +61,7 @@ class DashboardActionsTest extends DashboardFixture {
     private static final int NO_RESPONSE = 0;
 
     /** Puts the next export into {@code window.exported} instead of a file. */
-    private static final String CAPTURE_EXPORT =
-            """
+    private static final String CAPTURE_EXPORT = """
             delete window.exported;
             URL.createObjectURL = (blob) => blob.text().then((text) => window.exported = text);
             HTMLAnchorElement.prototype.click = () => {};

@@ -70,8 +70,9 @@ class DashboardOverviewTest {
     }
 
     private static void checkFindings(NodeProcess node) throws IOException, InterruptedException {
-        Waiting.until("the nodes have compared their settings", () -> node.get("/api/v1/nodes")
-                .contains("mqtt.connections"));
+        Waiting.until(
+                "the nodes have compared their settings",
+                () -> node.get("/api/v1/nodes").contains("mqtt.connections"));
         assertThat(CoveyCommand.run(
                         0, "", List.of("status", "--management", "http://127.0.0.1:" + node.managementPort())))
                 .containsPattern("mqtt.connections +value +node1, node2 \\| node3\n$");

@@ -88,11 +88,12 @@ class DashboardPluginsTest {
 
     private void assertSeparator(NodeProcess node, String separator) {
         String response = node.post("/api/v1/publish", "{\"topic\": \"plant/pump\", \"payload\": \"on\", \"qos\": 1}");
-        Waiting.atMost(Duration.ofSeconds(20)).untilAsserted(() -> assertThat(directory.resolve("readings.log"))
-                .as(response)
-                .exists()
-                .content()
-                .contains(separator + "{"));
+        Waiting.atMost(Duration.ofSeconds(20))
+                .untilAsserted(() -> assertThat(directory.resolve("readings.log"))
+                        .as(response)
+                        .exists()
+                        .content()
+                        .contains(separator + "{"));
     }
 
     private List<String> settings(int node) {

@@ -112,8 +112,7 @@ class DropDiagnosisTest {
     @Test
     void anEvictionIsShownWithItsAge() {
         browser.go("overview");
-        Object titles = browser.driver.executeScript(
-                """
+        Object titles = browser.driver.executeScript("""
                 const {href} = document.querySelector('link[href*="/findings.js"]');
                 const cluster = {nodes: [{name: 'a', evictions: {ageSeconds: 7200}}],
                   findings: [{kind: 'messages_evicted', subject: 'a', count: 9}]};
@@ -162,9 +161,11 @@ class DropDiagnosisTest {
             assertThat(browser.text()).containsSubsequence("pump-7", "pump-10");
             browser.named("Export CSV").click();
 
-            Waiting.untilDone("the download", () -> assertThat(directory.resolve("covey-clients.csv"))
-                    .content(StandardCharsets.UTF_8)
-                    .contains("\"clientId\",\"state\"", "\r\n\"'=1+1\",\"connected\""));
+            Waiting.untilDone(
+                    "the download",
+                    () -> assertThat(directory.resolve("covey-clients.csv"))
+                            .content(StandardCharsets.UTF_8)
+                            .contains("\"clientId\",\"state\"", "\r\n\"'=1+1\",\"connected\""));
         }
     }
 

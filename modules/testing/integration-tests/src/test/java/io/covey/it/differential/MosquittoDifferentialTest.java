@@ -95,9 +95,10 @@ class MosquittoDifferentialTest {
 
     @Test
     void aFailureShrinksToItsCause() {
-        Script shrunk = ScriptGenerator.generate(1).shrink(script -> script.steps().stream()
-                .flatMap(step -> step.actions().stream())
-                .anyMatch(Burst.class::isInstance));
+        Script shrunk = ScriptGenerator.generate(1)
+                .shrink(script -> script.steps().stream()
+                        .flatMap(step -> step.actions().stream())
+                        .anyMatch(Burst.class::isInstance));
 
         assertThat(shrunk.steps()).hasSize(1);
         assertThat(shrunk.steps().get(0).actions())

@@ -263,8 +263,9 @@ final class Playback implements AutoCloseable {
     /** Waits for the work that Covey does after a close, which Mosquitto has finished by then. */
     private void awaitOffline(int number) {
         if (!nodes.isEmpty()) {
-            Waiting.atMost(timeout).alias("the session is offline").until(() -> nodes.get(0)
-                    .isAway(clientId(number)));
+            Waiting.atMost(timeout)
+                    .alias("the session is offline")
+                    .until(() -> nodes.get(0).isAway(clientId(number)));
             Waiting.atMost(timeout)
                     .alias("every publish has an outcome")
                     .until(() -> PublishBooks.of(nodes), PublishBooks::isBalanced);

@@ -45,10 +45,12 @@ final class DeclaredGroupFailover implements FailoverCheck {
         }
         assertThat(covey(0, site.node(victim + 1), "groups jobs --dead-letters"))
                 .contains("jobs/1", "bad", "delivery 2 failed");
-        Waiting.untilDone("the metrics show the group", () -> assertThat(
-                        site.node(victim + 1).get("/metrics"))
-                .contains(
-                        "covey_group_dead_letters{group=\"jobs\"} 1", "covey_group_queued_messages{group=\"jobs\"} 1"));
+        Waiting.untilDone(
+                "the metrics show the group",
+                () -> assertThat(site.node(victim + 1).get("/metrics"))
+                        .contains(
+                                "covey_group_dead_letters{group=\"jobs\"} 1",
+                                "covey_group_queued_messages{group=\"jobs\"} 1"));
     }
 
     void verifyRestored(NodeProcess node) throws Exception {

@@ -109,8 +109,9 @@ final class DelayedPublishFailover implements FailoverCheck {
                 .contains(", 2 delayed messages and ");
         assertThat(covey(node, "--filter", "later/#", "--cancel")).contains("cancelled: 2");
         assertThat(new JsonObject(node.get(PATH)).getInteger("total")).isZero();
-        Waiting.until("the cancellation is audited", () -> node.get("/api/v1/audit")
-                .contains("cancels the delayed messages to later/#; 2 cancelled"));
+        Waiting.until(
+                "the cancellation is audited",
+                () -> node.get("/api/v1/audit").contains("cancels the delayed messages to later/#; 2 cancelled"));
     }
 
     private static String covey(NodeProcess node, String... options) throws IOException, InterruptedException {

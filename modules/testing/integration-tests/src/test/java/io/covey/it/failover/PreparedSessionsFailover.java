@@ -30,8 +30,9 @@ final class PreparedSessionsFailover implements FailoverCheck {
     public void beforeKill(int victim) throws Exception {
         NodeProcess node = site.node(victim + 1);
         created = CompletableFuture.supplyAsync(() -> FLEET.prepare(node));
-        Waiting.until("the import has begun", () -> node.get("/api/v1/sessions/device-0")
-                .contains("\"prepared\""));
+        Waiting.until(
+                "the import has begun",
+                () -> node.get("/api/v1/sessions/device-0").contains("\"prepared\""));
         assertThat(node.post("/api/v1/sessions/import", "{\"file\": \"x\"}")).contains("importing another file");
     }
 

@@ -285,8 +285,9 @@ public final class MessageLedger {
     /** Returns whether a receiver has all of its messages that were acknowledged at a {@link #checkpoint}. */
     public synchronized boolean hasReached(String receiver, List<BitSet> checkpoint) {
         long now = clockMillis.getAsLong();
-        return inboxes.get(receiver).accounts.values().stream().allMatch(account -> account.outstanding(now)
-                .noneMatch(checkpoint.get(account.source.stream.id())::get));
+        return inboxes.get(receiver).accounts.values().stream()
+                .allMatch(
+                        account -> account.outstanding(now).noneMatch(checkpoint.get(account.source.stream.id())::get));
     }
 
     /** Returns the messages that were acknowledged at a {@link #checkpoint} and have not arrived, for each account. */

@@ -146,7 +146,8 @@ class ChangeEffectTest {
             String topic = "area/" + device.getKey();
             boolean receives = allowed.contains(device.getKey());
             Waiting.untilDone(
-                    "the role applies", () -> assertThat(device.getValue().subscribeFor(topic, 1))
+                    "the role applies",
+                    () -> assertThat(device.getValue().subscribeFor(topic, 1))
                             .isEqualTo(receives ? 1 : NOT_AUTHORIZED));
             shop.publish(topic, "x", 1);
             if (receives) {
@@ -190,7 +191,8 @@ class ChangeEffectTest {
             assertThat(covey("configuration", "mqtt.queue.messages=5", "mqtt.queue.overflow=drop-newest"))
                     .contains("up to 9 queued messages");
             Waiting.untilDone(
-                    "the queues are trimmed", () -> assertThat(queued(probe, "sleeper") + queued(probe, "lazy"))
+                    "the queues are trimmed",
+                    () -> assertThat(queued(probe, "sleeper") + queued(probe, "lazy"))
                             .isEqualTo(10));
             covey("configuration", "--reset", "mqtt.queue.messages");
             covey("configuration", "--reset", "mqtt.queue.overflow");

@@ -69,13 +69,10 @@ class ExportImportTest {
         source.awaitReady();
         target.awaitReady();
         String hash = Files.readString(passwords).strip().replaceFirst("(?s).*leaver:", "");
-        source.post(
-                "/api/v1/import",
-                """
+        source.post("/api/v1/import", """
                 {"roles": {"meter": ["allow subscribe commands/%u"]}, "passwordFile": "m7:HASH",
                  "users": [{"name": "m7", "roles": ["meter"], "rules": ["allow publish m/7"]}]}
-                """
-                        .replace("HASH", hash));
+                """.replace("HASH", hash));
         source.delete("/api/v1/users/leaver");
         source.patch("/api/v1/configuration", "{\"mqtt.connections\": \"5000\"}");
         source.post("/api/v1/bans", "{\"type\": \"address\", \"value\": \"203.0.113.0/24\", \"reason\": \"floods\"}");

@@ -27,8 +27,9 @@ class OperatorsDuringPauseTest {
         try (ClusterProcesses cluster = ClusterProcesses.start(3);
                 DashboardBrowser browser = DashboardBrowser.open(cluster.node(0).managementPort(), "en-US")) {
             NodeProcess node = cluster.node(0);
-            Waiting.until("the nodes know each other's names", () -> node.get("/api/v1/nodes")
-                    .contains("node3"));
+            Waiting.until(
+                    "the nodes know each other's names",
+                    () -> node.get("/api/v1/nodes").contains("node3"));
             browser.go("overview");
             browser.awaitText("node3");
 

@@ -65,8 +65,9 @@ class RuntimeLimitsTest {
 
             configure(cluster.node(0), "--reset", "mqtt.queue.messages");
 
-            Waiting.until("the queues are cut", () -> queueLengths(cluster.node(1)).stream()
-                    .allMatch(length -> length == LIMIT_IN_FILE));
+            Waiting.until(
+                    "the queues are cut",
+                    () -> queueLengths(cluster.node(1)).stream().allMatch(length -> length == LIMIT_IN_FILE));
             long excess = (long) SESSIONS.size() * (acknowledged - LIMIT_IN_FILE);
             Waiting.until("all drops are counted", () -> dropped(cluster) == excess);
         }

@@ -75,8 +75,9 @@ class StoredUsersTest {
                 covey(cluster, 0, "users", "delete", "d20001");
                 deleted.refused(NOT_AUTHORIZED);
                 covey(cluster, 0, "users", "change", "d20002", "--rule", "allow own");
-                Waiting.untilDone("the rule applies", () -> assertThat(changed.subscribeFor("t", 0))
-                        .isEqualTo(NOT_AUTHORIZED));
+                Waiting.untilDone(
+                        "the rule applies",
+                        () -> assertThat(changed.subscribeFor("t", 0)).isEqualTo(NOT_AUTHORIZED));
                 other.quiet();
             }
             covey(cluster, 0, "acl", "publish", "own", "--user", "d20002");

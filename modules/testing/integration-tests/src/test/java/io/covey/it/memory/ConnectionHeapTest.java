@@ -43,8 +43,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ConnectionHeapTest {
     private static final int WARM_UP = 200;
     private static final int CLIENTS = 1_500;
-    private static final String UPGRADE =
-            """
+    private static final String UPGRADE = """
             GET /mqtt HTTP/1.1\r
             Host: localhost\r
             Upgrade: websocket\r

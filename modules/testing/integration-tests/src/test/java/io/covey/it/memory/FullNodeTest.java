@@ -31,8 +31,10 @@ class FullNodeTest {
                 stalled.run();
                 node.checkMemory(stalled.toString());
                 node.checkHealthyClients();
-                Waiting.untilDone("holders are listed", () -> assertThat(node.status())
-                        .contains("Largest holders of buffers: flood-", "To reduce buffers"));
+                Waiting.untilDone(
+                        "holders are listed",
+                        () -> assertThat(node.status())
+                                .contains("Largest holders of buffers: flood-", "To reduce buffers"));
                 assertThat(node.process.log()).contains("this client held the most");
                 assertThat(NodeMetrics.of(node.process).sum("covey_memory_disconnects_total"))
                         .isPositive();
@@ -74,12 +76,14 @@ class FullNodeTest {
             device.subscribe("device/#", 1);
             device.publish("device/temperature", "21", 1).receive("device/temperature", "21");
 
-            Waiting.untilDone("holders are estimated", () -> assertThat(node.status())
-                    .contains(
-                            "rejects more of the kind 'retained'",
-                            "RETAINED/#",
-                            "Delete stale retained",
-                            "retained_bytes_full"));
+            Waiting.untilDone(
+                    "holders are estimated",
+                    () -> assertThat(node.status())
+                            .contains(
+                                    "rejects more of the kind 'retained'",
+                                    "RETAINED/#",
+                                    "Delete stale retained",
+                                    "retained_bytes_full"));
             assertThat(node.process.get("/api/v1/explain?client=offline&topic=t"))
                     .containsPattern("rejects more of these kinds: [a-z, ]*retained");
         }

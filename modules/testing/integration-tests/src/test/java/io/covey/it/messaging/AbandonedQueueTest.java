@@ -45,7 +45,8 @@ class AbandonedQueueTest {
 
             assertThat(forgotten.published()).isGreaterThan(1_500);
             Waiting.untilDone(
-                    "the queue is named", () -> assertThat(cluster.node(2).get("/api/v1/nodes"))
+                    "the queue is named",
+                    () -> assertThat(cluster.node(2).get("/api/v1/nodes"))
                             .contains(
                                     "the queue of the client forgotten blocks the publishes to backlog/forgotten",
                                     "covey kick --delete forgotten"));

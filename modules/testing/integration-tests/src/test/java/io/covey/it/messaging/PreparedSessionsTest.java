@@ -115,8 +115,9 @@ class PreparedSessionsTest {
         try (Wire device = connect(node, "b", as("b", new ConnectBytes(Mqtt.V5, "b")))) {
             device.quiet().disconnect();
         }
-        Waiting.untilDone("the loss is explained", () -> assertThat(
-                        explain(node, query).getJsonObject("verdict").getString("text"))
-                .contains("connected with Clean Start", "discarded its session and 1 queued messages"));
+        Waiting.untilDone(
+                "the loss is explained",
+                () -> assertThat(explain(node, query).getJsonObject("verdict").getString("text"))
+                        .contains("connected with Clean Start", "discarded its session and 1 queued messages"));
     }
 }

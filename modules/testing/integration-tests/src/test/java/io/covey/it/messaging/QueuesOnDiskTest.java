@@ -114,9 +114,11 @@ class QueuesOnDiskTest {
 
         huge.publish(node, MEGABYTES);
 
-        Waiting.untilDone("the eviction is logged", () -> assertThat(node.log())
-                .containsPattern("WARN.*queues on disk are near their limit;.*largest='huge'")
-                .containsPattern("clientId='huge' count=\\d+ reason=evicted limit=storage.max-size"));
+        Waiting.untilDone(
+                "the eviction is logged",
+                () -> assertThat(node.log())
+                        .containsPattern("WARN.*queues on disk are near their limit;.*largest='huge'")
+                        .containsPattern("clientId='huge' count=\\d+ reason=evicted limit=storage.max-size"));
         small.consumeAll(node);
         assertThatThrownBy(() -> huge.consume(node, 1)).hasMessageContaining("expected message 0");
     }
@@ -130,13 +132,15 @@ class QueuesOnDiskTest {
                 .isInstanceOfAny(AssertionError.class, IOException.class);
 
         assertThat(backlog.published()).isBetween(750, 2_000);
-        Waiting.until("the queue blocks its topic", () -> node.get("/metrics")
-                .contains("covey_queue_until_blocked_seconds 0.0"));
+        Waiting.until(
+                "the queue blocks its topic",
+                () -> node.get("/metrics").contains("covey_queue_until_blocked_seconds 0.0"));
         assertThat(node.get("/metrics")).contains("covey_storage_full 0.0");
 
         backlog.consume(node, backlog.published() - 1);
-        Waiting.until("publishes are accepted", () -> node.get("/metrics")
-                .contains("covey_queue_until_blocked_seconds -1.0"));
+        Waiting.until(
+                "publishes are accepted",
+                () -> node.get("/metrics").contains("covey_queue_until_blocked_seconds -1.0"));
     }
 
     @Test
@@ -210,8 +214,10 @@ class QueuesOnDiskTest {
 
         damageQueueFiles(data);
 
-        Waiting.untilDone("the finding is shown", () -> assertThat(node.get("/api/v1/nodes"))
-                .contains("files_damaged", "not repaired yet: partition " + database.substring(1)));
+        Waiting.untilDone(
+                "the finding is shown",
+                () -> assertThat(node.get("/api/v1/nodes"))
+                        .contains("files_damaged", "not repaired yet: partition " + database.substring(1)));
     }
 
     private static File damageFirst(Path data, String suffix) throws IOException {

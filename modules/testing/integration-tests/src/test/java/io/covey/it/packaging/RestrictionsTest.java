@@ -112,8 +112,9 @@ class RestrictionsTest {
         String container = "covey-it-" + name + "-" + ProcessHandle.current().pid();
         try (SourceTopic topic = new SourceTopic(kafka, name, 1)) {
             run(Map.of(), command(container, restrictions, settings(name, topic)));
-            Waiting.untilDone("the node is ready", () -> assertThat(run("docker", "logs", container))
-                    .contains("covey ready"));
+            Waiting.untilDone(
+                    "the node is ready",
+                    () -> assertThat(run("docker", "logs", container)).contains("covey ready"));
 
             assertEveryCodecPassesKafka(name);
             String management = "http://127.0.0.1:" + ports[1];

@@ -172,9 +172,11 @@ class PowerCutTest {
 
         assertThat(removeSecondNode(cluster)).contains("now recover without it");
 
-        Waiting.untilDone("the node is removed", () -> assertThat(removeSecondNode(cluster))
-                .doesNotContain("cannot remove")
-                .containsPattern(": *2\\b"));
+        Waiting.untilDone(
+                "the node is removed",
+                () -> assertThat(removeSecondNode(cluster))
+                        .doesNotContain("cannot remove")
+                        .containsPattern(": *2\\b"));
         assertThat(cluster.node(2).get("/api/v1/nodes")).doesNotContain("node_awaited");
     }
 
@@ -183,9 +185,10 @@ class PowerCutTest {
     }
 
     private static void awaitWaitForSecondNode(ClusterProcesses cluster) throws InterruptedException {
-        Waiting.untilDone("the health verdict names the node", () -> assertThat(
-                        cluster.node(2).get("/api/v1/nodes"))
-                .contains("recovery waits for node2: it may have acknowledged messages that node1 lost"));
+        Waiting.untilDone(
+                "the health verdict names the node",
+                () -> assertThat(cluster.node(2).get("/api/v1/nodes"))
+                        .contains("recovery waits for node2: it may have acknowledged messages that node1 lost"));
     }
 
     private static void awaitLog(NodeProcess node, String text) throws InterruptedException {

@@ -55,15 +55,17 @@ class CommandOutcomesTest {
                     receiveUpTo(resume(cluster, i % 2, "late/" + i), ROUNDS - 1);
                     wires.add(GroupClients.connect(cluster.node(i % 2), Mqtt.V5, "reset/" + i));
                 }
-                Waiting.untilDone("the table is complete", () -> assertThat(database.query(
-                                        "SELECT kind, outcome, reason, count(*), count(DISTINCT id)"
-                                                + " FROM commands FULL JOIN outcomes USING (id) GROUP BY 1, 2, 3 ORDER BY 1")
-                                .lines())
-                        .containsExactly(
-                                "gone|dropped|expired|2500|2500",
-                                "late|acknowledged||2500|2500",
-                                "online|acknowledged||2500|2500",
-                                "reset|dropped|clean_start|2500|2500"));
+                Waiting.untilDone(
+                        "the table is complete",
+                        () -> assertThat(database.query(
+                                                "SELECT kind, outcome, reason, count(*), count(DISTINCT id)"
+                                                        + " FROM commands FULL JOIN outcomes USING (id) GROUP BY 1, 2, 3 ORDER BY 1")
+                                        .lines())
+                                .containsExactly(
+                                        "gone|dropped|expired|2500|2500",
+                                        "late|acknowledged||2500|2500",
+                                        "online|acknowledged||2500|2500",
+                                        "reset|dropped|clean_start|2500|2500"));
             }
         } finally {
             database.end();

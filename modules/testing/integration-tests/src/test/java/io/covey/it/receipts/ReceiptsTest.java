@@ -90,9 +90,11 @@ class ReceiptsTest {
         Wire beta = node.observe("beta");
         var result = node.await(
                 "{'topic': '$tenants/acme/late', 'until': 'response', 'properties': {'correlationData': 'AQ=='}}");
-        Waiting.until("the command is queued", () -> node.process
-                .get("/api/v1/clients/%24tenants%2Facme%2Flate/queue")
-                .contains("message-id"));
+        Waiting.until(
+                "the command is queued",
+                () -> node.process
+                        .get("/api/v1/clients/%24tenants%2Facme%2Flate/queue")
+                        .contains("message-id"));
         Wire device = node.connect("acme", "late");
         String topic = (String) device.receive("late", "").all(RESPONSE_TOPIC).get(0);
         node.connect("beta", "late").publish(topic, "foreign", 1, Prop.correlationData(1));

@@ -69,8 +69,10 @@ public final class FixtureNodes {
             cluster.addAll(List.of(settings));
             nodes.add(NodeProcess.start("n" + i, ports[i][0], ports[i][1], directory.resolve("data" + i), cluster));
             if (i == 0) {
-                Waiting.untilDone("the first node waits for the others", () -> assertThat(get(0).get("/health/ready"))
-                        .contains("1 of 2 nodes required for a quorum have joined"));
+                Waiting.untilDone(
+                        "the first node waits for the others",
+                        () -> assertThat(get(0).get("/health/ready"))
+                                .contains("1 of 2 nodes required for a quorum have joined"));
             }
         }
         for (NodeProcess node : nodes) {

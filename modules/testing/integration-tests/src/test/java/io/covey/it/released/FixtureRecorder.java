@@ -184,8 +184,9 @@ final class FixtureRecorder {
         Wire publisher = nodes.probe(0).client("publisher").publish("jobs/bad", "poison", 1);
         worker.send(worker.make.acknowledge(
                 Packet.PUBACK, worker.next(Packet.PUBLISH).id(), 0x80));
-        Waiting.until("the job is a dead letter", () -> node.get("/api/v1/groups/jobs/dead-letters")
-                .contains("poison"));
+        Waiting.until(
+                "the job is a dead letter",
+                () -> node.get("/api/v1/groups/jobs/dead-letters").contains("poison"));
         worker.disconnect();
 
         Wire tenantPublisher = tenant.client("publisher").retain("status", "acme", 1);

@@ -35,10 +35,11 @@ final class PublicNames {
         for (Metric metric : Metric.values()) {
             names.add("metric " + metric.id());
         }
-        document.getJsonObject("paths").forEach(path -> ((JsonObject) path.getValue())
-                .forEach(method -> addOperation(
-                        "rest " + method.getKey().toUpperCase(Locale.ROOT) + " " + path.getKey(),
-                        (JsonObject) method.getValue())));
+        document.getJsonObject("paths")
+                .forEach(path -> ((JsonObject) path.getValue())
+                        .forEach(method -> addOperation(
+                                "rest " + method.getKey().toUpperCase(Locale.ROOT) + " " + path.getKey(),
+                                (JsonObject) method.getValue())));
         Main.commandLine().getSubcommands().forEach((name, command) -> {
             names.add("command " + name);
             CommandSpec spec = command.getCommandSpec();

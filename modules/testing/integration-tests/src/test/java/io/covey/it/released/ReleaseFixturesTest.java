@@ -46,8 +46,9 @@ class ReleaseFixturesTest {
     @ParameterizedTest
     @MethodSource("required")
     void everyReleaseHasTheFixture(String fixture) throws IOException {
-        assertThat(Release.with(fixture)).isNotEmpty().allSatisfy(release -> assertThat(release.file(fixture))
-                .isNotEmptyFile());
+        assertThat(Release.with(fixture))
+                .isNotEmpty()
+                .allSatisfy(release -> assertThat(release.file(fixture)).isNotEmptyFile());
     }
 
     @Test

@@ -72,15 +72,14 @@ class ReleasedNamesTest {
     /** Returns what one line of the changelog must have. For a REST field, that is its route and its own name. */
     private static Stream<String> spellings(String name) {
         String[] words = name.split(" ");
-        List<String> parts =
-                switch (words[0]) {
-                    case "command" -> List.of(name.replaceFirst("command", "covey"));
-                    case "rest" ->
-                        words.length == 3
-                                ? List.of(words[1] + " " + words[2])
-                                : List.of(words[1] + " " + words[2], words[3].replaceAll(".*[.?=]", ""));
-                    default -> List.of(words[1]);
-                };
+        List<String> parts = switch (words[0]) {
+            case "command" -> List.of(name.replaceFirst("command", "covey"));
+            case "rest" ->
+                words.length == 3
+                        ? List.of(words[1] + " " + words[2])
+                        : List.of(words[1] + " " + words[2], words[3].replaceAll(".*[.?=]", ""));
+            default -> List.of(words[1]);
+        };
         return parts.stream().map(part -> "`" + part + "`");
     }
 

@@ -20,8 +20,7 @@ class AlertsReferenceTest {
 
     private static final Pattern LABEL = Pattern.compile("\\{\\{[^}]*\\$labels\\.(\\w+)[^}]*}}");
     private static final Pattern VALUE = Pattern.compile("\\{\\{.*?}}");
-    private static final String HEADER =
-            """
+    private static final String HEADER = """
             # Alerts
 
             <!-- Generated from deploy/prometheus/rules/covey.yml by AlertsReferenceTest. Do not edit. -->

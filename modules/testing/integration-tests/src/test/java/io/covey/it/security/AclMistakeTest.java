@@ -50,11 +50,14 @@ class AclMistakeTest {
             covey(nodes, "acl", "add", "allow subscribe announcements/#");
 
             shop.send(shop.make.publish("orders/1", "during", 1, shop.nextId())).refused();
-            Waiting.untilDone("the operator finds the publisher", () -> assertThat(covey(nodes, "rejections"))
-                    .contains(probe.id("shop"), "not authorized to publish"));
+            Waiting.untilDone(
+                    "the operator finds the publisher",
+                    () -> assertThat(covey(nodes, "rejections"))
+                            .contains(probe.id("shop"), "not authorized to publish"));
             Wire denied = resume(probe);
             Waiting.untilDone(
-                    "the backlog is withheld", () -> assertThat(nodes.node(0).get("/api/v1/explain?client=" + billing))
+                    "the backlog is withheld",
+                    () -> assertThat(nodes.node(0).get("/api/v1/explain?client=" + billing))
                             .contains(BACKLOG + " messages for " + billing + " are withheld"));
             assertThat(covey(nodes, "sessions", "$withheld/*")).contains("$withheld/" + billing);
             assertThat(covey(nodes, "queue", "$withheld/" + billing)).contains("orders/1");

@@ -33,8 +33,7 @@ class BrowserBurstTest {
     private static final int MESSAGES = 100;
     private static final int PAYLOAD_BYTES = 32_000;
 
-    private static final String PAGE =
-            """
+    private static final String PAGE = """
             <script src="/mqtt.js"></script>
             <script>
               const client = mqtt.connect('ws://127.0.0.1:%d/mqtt?token=' + 't'.repeat(5000), {reconnectPeriod: 0});
@@ -47,8 +46,7 @@ class BrowserBurstTest {
             """;
 
     /** Nothing listens at this proxy, so the browser's own requests stay on this machine. Loopback bypasses it. */
-    private static final String FIREFOX_SETTINGS =
-            """
+    private static final String FIREFOX_SETTINGS = """
             user_pref("network.proxy.type", 1);
             user_pref("network.proxy.socks", "127.0.0.1");
             user_pref("network.proxy.socks_port", %d);
@@ -94,8 +92,9 @@ class BrowserBurstTest {
 
                 started.add(open(browser, origin, ports[4]));
 
-                Waiting.until("the page has connected", () -> node.get("/api/v1/clients?listener=web")
-                        .contains("mqttjs"));
+                Waiting.until(
+                        "the page has connected",
+                        () -> node.get("/api/v1/clients?listener=web").contains("mqttjs"));
                 for (int i = 0; i < MESSAGES; i++) {
                     backend.receive("burst", String.format("%-" + PAYLOAD_BYTES + "d", i));
                 }

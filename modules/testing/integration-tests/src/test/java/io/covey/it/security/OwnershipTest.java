@@ -73,9 +73,11 @@ class OwnershipTest {
 
     private static void assertRefused(String clientId, String user, boolean persistent) {
         assertThatThrownBy(() -> connect(1, clientId, user, persistent))
-                .isInstanceOfSatisfying(Mqtt5ConnAckException.class, refused -> assertThat(
-                                refused.getMqttMessage().getReasonCode().getCode())
-                        .isEqualTo(0x87));
+                .isInstanceOfSatisfying(
+                        Mqtt5ConnAckException.class,
+                        refused -> assertThat(
+                                        refused.getMqttMessage().getReasonCode().getCode())
+                                .isEqualTo(0x87));
     }
 
     private static void publish(String... topics) {
@@ -120,8 +122,9 @@ class OwnershipTest {
             assertThat(colleague.subscribe(group)).isTrue();
             assertThat(colleague.topicsUntil("orders/end")).containsExactly("orders/1");
         }
-        Waiting.untilDone("the denial is logged", () -> assertThat(nodes.node(1).log())
-                .contains("allow user ann subscribe $share/billing/#"));
+        Waiting.untilDone(
+                "the denial is logged",
+                () -> assertThat(nodes.node(1).log()).contains("allow user ann subscribe $share/billing/#"));
     }
 
     @Test

@@ -142,8 +142,9 @@ final class RoleHolder {
         Main.commandLine().getSubcommands().forEach((name, command) -> {
             if (command.getCommandSpec().findOption("--credentials") != null) {
                 for (List<String> line : linesOf(name, command.getCommandSpec(), arguments)) {
-                    outputs.computeIfAbsent(role + " covey " + String.join(" ", line), first -> run(line)
-                            .output());
+                    outputs.computeIfAbsent(
+                            role + " covey " + String.join(" ", line),
+                            first -> run(line).output());
                 }
             }
         });

@@ -77,8 +77,9 @@ class RolesAndTextTest {
             assertThat(member.subscribe("$queue/jobs/#")).isTrue();
             assertThat(offline.subscribe("jobs/#")).isTrue();
         }
-        Waiting.untilDone("both are offline", () -> assertThat(get("clients?state=connected"))
-                .doesNotContain("\"member\"", "\"offline\""));
+        Waiting.untilDone(
+                "both are offline",
+                () -> assertThat(get("clients?state=connected")).doesNotContain("\"member\"", "\"offline\""));
         covey("publish", "jobs/first", "x", "--retain");
         List<String> filters = List.of(
                 GROUPS.get(0),
@@ -139,8 +140,9 @@ class RolesAndTextTest {
         }
         covey("kick", clientId);
 
-        Waiting.untilDone("the client is offline", () -> assertThat(get("clients?state=connected"))
-                .doesNotContain("\"" + clientId + "\""));
+        Waiting.untilDone(
+                "the client is offline",
+                () -> assertThat(get("clients?state=connected")).doesNotContain("\"" + clientId + "\""));
     }
 
     @Test

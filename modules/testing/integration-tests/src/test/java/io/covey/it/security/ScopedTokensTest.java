@@ -168,9 +168,10 @@ class ScopedTokensTest {
                 "sinks/copy",
                 "sinks/copy/dead-letters",
                 "validations")) {
-            Waiting.untilDone(path, () -> assertThat(
-                            send(reader, "GET", "/api/v1/" + path, "").body())
-                    .contains(MARKER));
+            Waiting.untilDone(
+                    path,
+                    () -> assertThat(send(reader, "GET", "/api/v1/" + path, "").body())
+                            .contains(MARKER));
             HttpResponse<String> hidden = send(monitor, "GET", "/api/v1/" + path, "");
             assertThat(hidden.statusCode()).as(path).isEqualTo(200);
             assertThat(hidden.body()).as(path).doesNotContain(MARKER);

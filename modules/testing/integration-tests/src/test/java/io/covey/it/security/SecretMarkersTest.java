@@ -267,11 +267,13 @@ class SecretMarkersTest {
         assertThatThrownBy(() -> NamedClient.connect(node.mqttPort(), "guest", null, false)
                         .subscribe("in"))
                 .isInstanceOf(RuntimeException.class);
-        Waiting.untilDone("the targets fail", () -> assertThat(
-                        operator.send("GET", "/api/v1/sinks", "").body())
-                .contains("status 401: echo", "Connection refused", "cannot use"));
         Waiting.untilDone(
-                "a record is rejected", () -> assertThat(operator.send("GET", "/api/v1/sinks/rejected/dead-letters", "")
+                "the targets fail",
+                () -> assertThat(operator.send("GET", "/api/v1/sinks", "").body())
+                        .contains("status 401: echo", "Connection refused", "cannot use"));
+        Waiting.untilDone(
+                "a record is rejected",
+                () -> assertThat(operator.send("GET", "/api/v1/sinks/rejected/dead-letters", "")
                                 .body())
                         .contains("status 400: echo"));
         String invalid = Json.encode(Map.of("sinks.stored.url", "htp://127.0.0.1/" + MARKER + "InvalidOverride"));

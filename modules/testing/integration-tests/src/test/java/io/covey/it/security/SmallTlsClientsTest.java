@@ -112,9 +112,11 @@ class SmallTlsClientsTest {
             out.write(new ClientBytes(Mqtt.V311).subscribe(1, "settings/#", 0));
             out.flush();
             // The trace interrupts the data at each record, so count the characters of the payloads.
-            Waiting.untilDone("all retained messages have arrived", () -> assertThat(
-                            Files.readString(trace, StandardCharsets.ISO_8859_1).replaceAll("[^~]", ""))
-                    .hasSizeGreaterThanOrEqualTo(RETAINED * PAYLOAD.length()));
+            Waiting.untilDone(
+                    "all retained messages have arrived",
+                    () -> assertThat(Files.readString(trace, StandardCharsets.ISO_8859_1)
+                                    .replaceAll("[^~]", ""))
+                            .hasSizeGreaterThanOrEqualTo(RETAINED * PAYLOAD.length()));
             return Files.readString(trace, StandardCharsets.ISO_8859_1);
         } finally {
             process.destroy();

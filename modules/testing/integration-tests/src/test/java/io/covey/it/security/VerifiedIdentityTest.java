@@ -262,8 +262,9 @@ class VerifiedIdentityTest {
         }
         String connected =
                 client.user() == null ? "listener tcp\"" : " as user " + client.user() + " (" + client.method() + ")";
-        Waiting.untilDone("the trace", () -> assertThat(TRACE)
-                .anyMatch(line -> line.contains('"' + id + '"') && line.contains(connected)));
+        Waiting.untilDone(
+                "the trace",
+                () -> assertThat(TRACE).anyMatch(line -> line.contains('"' + id + '"') && line.contains(connected)));
     }
 
     private static void checkListingAndBreakConnection(Client client) throws Exception {
@@ -272,8 +273,9 @@ class VerifiedIdentityTest {
                         command("mosquitto_sub", client, "-t", "none", "--will-topic", "rule/will/" + id))
                 .start();
         try {
-            Waiting.untilDone("it subscribes", () -> assertThat(node.get("/api/v1/clients/" + id))
-                    .contains("\"none\""));
+            Waiting.untilDone(
+                    "it subscribes",
+                    () -> assertThat(node.get("/api/v1/clients/" + id)).contains("\"none\""));
             JsonObject listed = new JsonObject(node.get("/api/v1/clients?clientId=" + id))
                     .getJsonArray("clients")
                     .getJsonObject(0);

@@ -81,8 +81,9 @@ class WebSocketOriginsTest {
         assertThat(connect(port(listener), origin.replace("PORT", "" + port(listener)), hasPassword))
                 .isEqualTo(expected);
         if (!expected.equals("CONNACK 0")) {
-            Waiting.untilDone("the log names the setting", () -> assertThat(node.log())
-                    .contains("listeners." + listener + ".allowed-origins"));
+            Waiting.untilDone(
+                    "the log names the setting",
+                    () -> assertThat(node.log()).contains("listeners." + listener + ".allowed-origins"));
         }
     }
 

@@ -20,8 +20,7 @@ import org.jspecify.annotations.NullMarked;
 /** A real KRaft broker in its own JVM, which creates topics on demand. */
 @NullMarked
 public final class KafkaServer implements AutoCloseable {
-    private static final String CONFIGURATION =
-            """
+    private static final String CONFIGURATION = """
             process.roles=broker,controller
             node.id=1
             log.dirs=%1$s/data

@@ -123,9 +123,10 @@ class SinkOperationsTest {
         awaitCount("held", "queued", 1);
         assertThat(sink("held").getString("state")).isEqualTo("paused");
         assertThat(sink("held").getLong("delivered")).isZero();
-        Waiting.atMost(TIMEOUT).untilAsserted(() -> assertThat(cluster.node(2).get("/metrics"))
-                .contains("covey_sink_queued_rows{sink=\"held\"} 1.0", "covey_sink_paused{sink=\"held\"} 1.0")
-                .doesNotContain("covey_sink_lag_seconds{sink=\"held\"} 0.0\n"));
+        Waiting.atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(cluster.node(2).get("/metrics"))
+                        .contains("covey_sink_queued_rows{sink=\"held\"} 1.0", "covey_sink_paused{sink=\"held\"} 1.0")
+                        .doesNotContain("covey_sink_lag_seconds{sink=\"held\"} 0.0\n"));
         cluster.node(2).post(SINKS + "/held/resume");
         awaitCount("held", "delivered", 1);
     }
@@ -169,8 +170,9 @@ class SinkOperationsTest {
         NodeProcess restarted = NodeProcess.start("orphan", ports[0], ports[1], data, List.of());
         try {
             restarted.awaitReady();
-            Waiting.atMost(TIMEOUT).untilAsserted(() -> assertThat(restarted.get("/metrics"))
-                    .contains("covey_sink_orphaned_rows{sink=\"gone\"} 1.0", "\nmqtt_sessions 0.0"));
+            Waiting.atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(restarted.get("/metrics"))
+                            .contains("covey_sink_orphaned_rows{sink=\"gone\"} 1.0", "\nmqtt_sessions 0.0"));
             assertThat(restarted.get("/api/v1/clients")).doesNotContain("$sink/");
         } finally {
             restarted.kill();

@@ -112,12 +112,9 @@ class SinksTest {
     void aSinkIsAddedAndPausedAtRuntimeAndRejectsPublishesWhenFull() throws Exception {
         webhook.start();
         NodeProcess node = start(NodeProcess.newData("sinks"));
-        node.patch(
-                SETTINGS,
-                """
+        node.patch(SETTINGS, """
                 {"sinks.hook.topics": "t", "sinks.hook.url": "%s", "sinks.hook.paused": "true",
-                 "sinks.hook.queue-bytes": "1KB"}"""
-                        .formatted(webhook.url()));
+                 "sinks.hook.queue-bytes": "1KB"}""".formatted(webhook.url()));
         Wire publisher = connect(node, "publisher");
         String large = "x".repeat(2_000);
         publisher.publish("t", "poison", 1).publish("t", large, 1);

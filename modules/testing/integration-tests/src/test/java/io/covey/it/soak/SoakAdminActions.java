@@ -54,8 +54,10 @@ final class SoakAdminActions {
     /** Denies one consumer its topic until a node reports a drop. */
     static void changeAcl(SoakSite site) throws InterruptedException {
         String restricted = SoakWorkload.RESTRICTED;
-        site.tasks.await("the consumer has subscribed", () -> site.clients.consumers.stream()
-                .anyMatch(consumer -> consumer.clientId.equals(restricted) && consumer.isSubscribed()));
+        site.tasks.await(
+                "the consumer has subscribed",
+                () -> site.clients.consumers.stream()
+                        .anyMatch(consumer -> consumer.clientId.equals(restricted) && consumer.isSubscribed()));
         long drops = site.ledger.reportedDrops("not_authorized");
         site.ledger.setDenied(restricted, true);
         site.cluster.configure("access.rules", "deny subscribe " + restricted + "; " + SoakSite.OPEN_ACL);
@@ -96,8 +98,9 @@ final class SoakAdminActions {
         for (int node : nodes) {
             site.cluster.processes().replaceDisk(node);
         }
-        site.tasks.await("all clients are disconnected", () -> site.clients.local.stream()
-                .noneMatch(RoamingClient::isConnected));
+        site.tasks.await(
+                "all clients are disconnected",
+                () -> site.clients.local.stream().noneMatch(RoamingClient::isConnected));
         site.clients.consumers.forEach(SoakConsumer::forgetInFlight);
         site.clients.publishers.forEach(SoakPublisher::forgetSession);
         site.ledger.restore(checkpoint);

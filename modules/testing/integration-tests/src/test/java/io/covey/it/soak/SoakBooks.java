@@ -29,8 +29,9 @@ final class SoakBooks {
             long before = sentMinusCounted();
             long now = System.nanoTime();
             publishers.forEach(publisher -> publisher.setPaused(false));
-            site.tasks.await("all publishers have published", () -> publishers.stream()
-                    .allMatch(each -> each.wasAcknowledgedSince(now)));
+            site.tasks.await(
+                    "all publishers have published",
+                    () -> publishers.stream().allMatch(each -> each.wasAcknowledgedSince(now)));
             publishers.forEach(publisher -> publisher.setPaused(true));
             difference = sentMinusCounted() - before;
         } while (difference != 0 && disconnects != disconnects()); // a resent packet may have arrived once or twice

@@ -136,8 +136,9 @@ final class SoakCluster {
         // The metrics lag, so the state must hold for some time.
         for (int confirmed = 0; confirmed < 3; confirmed++) {
             if (!unhealthyNodes().isEmpty()) {
-                tasks.await(() -> unhealthyNodes() + " are ready and replicated", () -> unhealthyNodes()
-                        .isEmpty());
+                tasks.await(
+                        () -> unhealthyNodes() + " are ready and replicated",
+                        () -> unhealthyNodes().isEmpty());
                 confirmed = 0;
             }
             tasks.sleep(600);

@@ -90,9 +90,7 @@ final class SoakDatabase {
     }
 
     private void startPooler() throws Exception {
-        Path file = Files.writeString(
-                directory.resolve("pgbouncer.ini"),
-                """
+        Path file = Files.writeString(directory.resolve("pgbouncer.ini"), """
                 [databases]
                 postgres = host=127.0.0.1 port=%d user=covey pool_size=3
                 [pgbouncer]
@@ -101,8 +99,7 @@ final class SoakDatabase {
                 unix_socket_dir =
                 auth_type = any
                 pool_mode = transaction
-                """
-                        .formatted(ports[primary], ports[POOLER]));
+                """.formatted(ports[primary], ports[POOLER]));
         launch(POOLER, PGBOUNCER, file.toString());
     }
 
@@ -134,7 +131,8 @@ final class SoakDatabase {
         query("ALTER SYSTEM SET synchronous_standby_names = '*'");
         query("SELECT pg_reload_conf()");
         Waiting.untilDone(
-                "the standby is synchronous", () -> assertThat(query("SELECT sync_state FROM pg_stat_replication"))
+                "the standby is synchronous",
+                () -> assertThat(query("SELECT sync_state FROM pg_stat_replication"))
                         .startsWith("sync"));
         query("CREATE TABLE barrier (); DROP TABLE barrier"); // waits until the standby has all earlier commits
         stop(primary, "-QUIT");

@@ -82,8 +82,9 @@ final class SoakFleetActions {
                 device.begin();
             }
             assertThat(node.post("/api/v1/rebalance", "{}")).contains("\"running\"");
-            site.tasks.await("the rebalance has finished", () -> !node.get("/api/v1/rebalance")
-                    .contains("\"running\""));
+            site.tasks.await(
+                    "the rebalance has finished",
+                    () -> !node.get("/api/v1/rebalance").contains("\"running\""));
             assertThat(node.get("/api/v1/rebalance")).containsPattern("\"state\" *: *\"balanced\"");
             devices.forEach(device -> device.faults().forEach(site.ledger::violation));
         } finally {

@@ -104,16 +104,18 @@ final class SoakRun {
         logState("settle");
         site.clients.setPaused(true);
         SoakClientActions.returnTogether(site);
-        site.tasks.await("all publishes are complete", () -> site.clients.publishers.stream()
-                .allMatch(SoakPublisher::isIdle));
+        site.tasks.await(
+                "all publishes are complete",
+                () -> site.clients.publishers.stream().allMatch(SoakPublisher::isIdle));
         site.tasks.await("all messages have arrived", () -> ledger.outstanding(receiver -> true) == 0);
         if (site.options.distribution == null) { // an earlier release lacks the metrics
             new SoakBooks(site).check();
             site.tasks.await("all messages have arrived", () -> ledger.outstanding(receiver -> true) == 0);
         }
         site.tasks.await("all queues are empty", () -> site.cluster.sum("mqtt_queue_messages") == 0);
-        site.tasks.await(() -> "these drops are reported: " + ledger.unreportedDrops(), () -> ledger.unreportedDrops()
-                .isEmpty());
+        site.tasks.await(
+                () -> "these drops are reported: " + ledger.unreportedDrops(),
+                () -> ledger.unreportedDrops().isEmpty());
         logState("settled");
     }
 

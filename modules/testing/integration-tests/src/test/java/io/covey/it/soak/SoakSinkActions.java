@@ -116,8 +116,9 @@ final class SoakSinkActions {
     private static void verify(SoakSite site) throws Exception {
         Waiting.untilDone("each reading is stored once or is a dead letter", () -> {
             List<JsonObject> letters = deadLetters(site);
-            assertThat(letters).hasSize(READINGS / 2).allMatch(letter -> letter.getString("reason")
-                    .contains("invalid"));
+            assertThat(letters)
+                    .hasSize(READINGS / 2)
+                    .allMatch(letter -> letter.getString("reason").contains("invalid"));
             Stream<String> stored =
                     site.targets.query("SELECT coalesce(seq, -1) FROM readings").lines();
             Stream<String> dead =

@@ -71,16 +71,13 @@ final class SoakWorkload {
             for (int s = 0; s < STREAMS_PER_BULK_PUBLISHER; s++) {
                 String name = "meter-" + p + "-" + s;
                 int qos = 1 + random.nextInt(2);
-                MessageStream.Shape shape =
-                        switch (s) {
-                            case 0 ->
-                                MessageStream.Shape.of(
-                                        qos, MessageStream.PAYLOAD_BYTES_MAX, MessageStream.PAYLOAD_BYTES_MAX);
-                            case 1, 2 ->
-                                MessageStream.Shape.of(
-                                        qos, MessageStream.HEADER_BYTES, MessageStream.PAYLOAD_BYTES_MAX);
-                            default -> MessageStream.Shape.of(qos, 5_000, 20_000 + random.nextInt(60_000));
-                        };
+                MessageStream.Shape shape = switch (s) {
+                    case 0 ->
+                        MessageStream.Shape.of(qos, MessageStream.PAYLOAD_BYTES_MAX, MessageStream.PAYLOAD_BYTES_MAX);
+                    case 1, 2 ->
+                        MessageStream.Shape.of(qos, MessageStream.HEADER_BYTES, MessageStream.PAYLOAD_BYTES_MAX);
+                    default -> MessageStream.Shape.of(qos, 5_000, 20_000 + random.nextInt(60_000));
+                };
                 streams.add(ledger.newStream(name, shape));
                 clients.intermittent.add(session("backlog", name, name, List.of(streams.get(s))));
             }

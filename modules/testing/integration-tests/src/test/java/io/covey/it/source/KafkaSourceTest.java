@@ -330,10 +330,12 @@ class KafkaSourceTest {
         device.receive("letters/a", "not JSON");
         awaitStatus(topic, "deadLetters", 1);
         node.delete(SETTINGS + "?key=sources.letters");
-        Waiting.untilDone("the letter is reported", () -> assertThat(new JsonObject(node.get("/api/v1/sources"))
-                        .getJsonArray("removed")
-                        .encode())
-                .isEqualTo("[{\"name\":\"letters\",\"deadLetters\":1}]"));
+        Waiting.untilDone(
+                "the letter is reported",
+                () -> assertThat(new JsonObject(node.get("/api/v1/sources"))
+                                .getJsonArray("removed")
+                                .encode())
+                        .isEqualTo("[{\"name\":\"letters\",\"deadLetters\":1}]"));
     }
 
     @Test

@@ -154,18 +154,22 @@ public final class SourceTopic implements AutoCloseable {
     }
 
     void awaitCommitted(long offset) throws InterruptedException {
-        Waiting.untilDone("offset " + offset + " is committed", () -> assertThat(committed())
-                .isNotNull()
-                .extracting(OffsetAndMetadata::offset)
-                .isEqualTo(offset));
+        Waiting.untilDone(
+                "offset " + offset + " is committed",
+                () -> assertThat(committed())
+                        .isNotNull()
+                        .extracting(OffsetAndMetadata::offset)
+                        .isEqualTo(offset));
     }
 
     void awaitEmptyGroup() throws InterruptedException {
-        Waiting.untilDone("the group is empty", () -> assertThat(admin.describeConsumerGroups(List.of(group()))
-                        .all()
-                        .get()
-                        .values())
-                .allMatch(group -> group.members().isEmpty()));
+        Waiting.untilDone(
+                "the group is empty",
+                () -> assertThat(admin.describeConsumerGroups(List.of(group()))
+                                .all()
+                                .get()
+                                .values())
+                        .allMatch(group -> group.members().isEmpty()));
     }
 
     /** Sets the offset of the first partition like {@code kafka-consumer-groups}, as soon as the group is empty. */

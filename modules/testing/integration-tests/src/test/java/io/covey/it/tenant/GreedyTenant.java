@@ -134,8 +134,9 @@ public final class GreedyTenant implements AutoCloseable {
 
     /** Checks that the stored data still counts, and that resuming and consuming work at the quotas. */
     public void recover() throws IOException, InterruptedException {
-        Waiting.untilDone("the node has measured the tenant", () -> assertThat(used("queued-bytes"))
-                .isGreaterThan(250_000));
+        Waiting.untilDone(
+                "the node has measured the tenant",
+                () -> assertThat(used("queued-bytes")).isGreaterThan(250_000));
         Wire source = connect("source");
         assertThat(publish(source, "data/x", "too much", false)).isEqualTo(QUOTA_EXCEEDED);
         assertThat(send("another", true).next(Packet.CONNACK).code()).isEqualTo(QUOTA_EXCEEDED);
@@ -143,8 +144,9 @@ public final class GreedyTenant implements AutoCloseable {
         for (int i = 0; i < queued; i++) {
             store.receive("data/x", i + PADDING);
         }
-        Waiting.untilDone("the quota is free", () -> assertThat(publish(source, "data/x", "fits", false))
-                .isZero());
+        Waiting.untilDone(
+                "the quota is free",
+                () -> assertThat(publish(source, "data/x", "fits", false)).isZero());
         store.receive("data/x", "fits");
         connect("timer").receive("due/x", "deferred"); // it was due while the quota was used up
     }

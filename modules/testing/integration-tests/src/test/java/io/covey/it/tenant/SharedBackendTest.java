@@ -127,9 +127,10 @@ class SharedBackendTest {
                 ofBeta.add(message.text());
             }
         }
-        Waiting.untilDone("beta's rows are written", () -> assertThat(
-                        database.query("SELECT count(*) FROM readings WHERE tenant = 'beta'"))
-                .contains(Integer.toString(2 * MESSAGES)));
+        Waiting.untilDone(
+                "beta's rows are written",
+                () -> assertThat(database.query("SELECT count(*) FROM readings WHERE tenant = 'beta'"))
+                        .contains(Integer.toString(2 * MESSAGES)));
         deleteAcme();
     }
 

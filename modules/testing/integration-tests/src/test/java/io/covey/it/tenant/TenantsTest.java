@@ -215,9 +215,10 @@ class TenantsTest {
                     .as("Payload format invalid")
                     .isEqualTo(0x99);
         }
-        Waiting.untilDone("both rows are written", () -> assertThat(
-                        database.query("SELECT * FROM readings").lines())
-                .containsExactlyInAnyOrder("north|sensor-1|readings/1", "south|sensor-1|readings/1"));
+        Waiting.untilDone(
+                "both rows are written",
+                () -> assertThat(database.query("SELECT * FROM readings").lines())
+                        .containsExactlyInAnyOrder("north|sensor-1|readings/1", "south|sensor-1|readings/1"));
     }
 
     @Test
@@ -251,8 +252,9 @@ class TenantsTest {
                 assertThat(publish(source, "data", i + padding)).isZero();
             }
         }
-        Waiting.untilDone("messages are evicted", () -> assertThat(covey("client", "$tenants/evicting/sensor-1"))
-                .doesNotContain("messages: 70"));
+        Waiting.untilDone(
+                "messages are evicted",
+                () -> assertThat(covey("client", "$tenants/evicting/sensor-1")).doesNotContain("messages: 70"));
 
         assertThat(device("evicting", "sensor-1").next(Packet.PUBLISH).text()).isNotEqualTo(0 + padding);
         Wire neighbour = device("neighbour", "sensor-1");
@@ -266,8 +268,9 @@ class TenantsTest {
     void operatorsSeeWhoIsAtWhichLimitAndRemoveThem() throws Exception {
         Wire device = device("Small_Co", "sensor-1").subscribe("one", 1);
         assertThat(device.subscribeFor("two", 1)).isEqualTo(0x97);
-        Waiting.untilDone("the log names it", () -> assertThat(node.log())
-                .contains("tenant=Small_Co quota=subscriptions used=1 limit=1"));
+        Waiting.untilDone(
+                "the log names it",
+                () -> assertThat(node.log()).contains("tenant=Small_Co quota=subscriptions used=1 limit=1"));
 
         assertThat(covey("tenants")).containsPattern("Small_Co +active +1 +1 +1/1 .* subscriptions");
         assertThat(node.get("/api/v1/explain?tenant=Small_Co&client=sensor-1"))
@@ -303,8 +306,9 @@ class TenantsTest {
                 .disconnect();
         assertThat(publish(device("former", "sensor-1"), "jobs", "old")).isZero();
         node.post("/api/v1/tenants/former/suspend");
-        Waiting.untilDone("the deletion finds the queue", () -> assertThat(node.delete("/api/v1/tenants/former"))
-                .contains("archiver"));
+        Waiting.untilDone(
+                "the deletion finds the queue",
+                () -> assertThat(node.delete("/api/v1/tenants/former")).contains("archiver"));
         assertThat(node.post("/api/v1/tenants/former/resume")).doesNotContain("incomplete");
 
         // A deletion leaves this state if a message arrives just before it closes the topics.

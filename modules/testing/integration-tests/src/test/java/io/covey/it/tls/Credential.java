@@ -26,7 +26,10 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.jspecify.annotations.Nullable;
 
 /** A key with its certificate and the issuer of that. Unlike {@code openssl}, it can have any subject and validity. */
-public record Credential(KeyPair keys, X509CertificateHolder certificate, @Nullable Credential issuer) {
+public record Credential(
+        KeyPair keys,
+        X509CertificateHolder certificate,
+        @Nullable Credential issuer) {
     public static final Duration YEAR = Duration.ofDays(365);
 
     private static final AtomicLong SERIALS = new AtomicLong(0x100);

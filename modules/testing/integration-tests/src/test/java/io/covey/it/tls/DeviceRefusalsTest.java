@@ -141,8 +141,9 @@ class DeviceRefusalsTest {
     }
 
     private static void awaitRejection(String name, String cause) throws Exception {
-        Waiting.untilDone("the refusal is listed", () -> assertThat(covey("rejections", name))
-                .contains(cause));
+        Waiting.untilDone(
+                "the refusal is listed",
+                () -> assertThat(covey("rejections", name)).contains(cause));
         assertThat(node.log().lines()).anyMatch(line -> line.contains(name) && line.contains(cause));
     }
 
@@ -196,8 +197,7 @@ class DeviceRefusalsTest {
     void aTextFrameIsNotReportedAsALostConnection() throws Exception {
         byte[] connect = new ConnectBytes(Mqtt.V311, "browser-7").bytes();
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), ports[4])) {
-            String upgrade =
-                    """
+            String upgrade = """
                     GET / HTTP/1.1
                     Upgrade: websocket
                     Connection: Upgrade
@@ -209,8 +209,9 @@ class DeviceRefusalsTest {
             socket.getOutputStream().write(upgrade.replace("\n", "\r\n").getBytes(UTF_8));
             socket.getOutputStream().write(new byte[] {(byte) 0x82, (byte) (0x80 | connect.length), 0, 0, 0, 0});
             socket.getOutputStream().write(connect);
-            Waiting.untilDone("it is connected", () -> assertThat(covey("clients", "--state", "connected"))
-                    .contains("browser-7"));
+            Waiting.untilDone(
+                    "it is connected",
+                    () -> assertThat(covey("clients", "--state", "connected")).contains("browser-7"));
 
             socket.getOutputStream().write(new byte[] {(byte) 0x81, (byte) 0x80, 0, 0, 0, 0});
             socket.getInputStream().readAllBytes();
@@ -278,8 +279,9 @@ class DeviceRefusalsTest {
                         directory + "/device.key")
                 .start();
         try {
-            Waiting.untilDone("it is connected", () -> assertThat(covey("clients", "--state", "connected"))
-                    .contains("banned-8"));
+            Waiting.untilDone(
+                    "it is connected",
+                    () -> assertThat(covey("clients", "--state", "connected")).contains("banned-8"));
             covey("ban", "certificate", printed, "--reason", "stolen");
             awaitRejection("banned-8", "the certificate is banned: stolen");
         } finally {
@@ -339,12 +341,15 @@ class DeviceRefusalsTest {
     void anUnreachableServiceIsAFindingBeforeAnyClientNeedsIt() throws Exception {
         service.stop(0);
         try {
-            Waiting.untilDone("the outage is known", () -> assertThat(covey("status"))
-                    .contains("auth.http.url is unavailable", "refusals: clients locked out"));
+            Waiting.untilDone(
+                    "the outage is known",
+                    () -> assertThat(covey("status"))
+                            .contains("auth.http.url is unavailable", "refusals: clients locked out"));
         } finally {
             startService();
         }
-        Waiting.untilDone("it is over", () -> assertThat(covey("status"))
-                .doesNotContain("certificate", "clients out", "locked out"));
+        Waiting.untilDone(
+                "it is over",
+                () -> assertThat(covey("status")).doesNotContain("certificate", "clients out", "locked out"));
     }
 }

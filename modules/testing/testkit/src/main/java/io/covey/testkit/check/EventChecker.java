@@ -50,18 +50,15 @@ public final class EventChecker {
         long epoch = Long.parseLong(fields.group(3));
         boolean same = epoch == client.epoch;
         boolean wasConnected = client.state == State.CONNECTED;
-        boolean valid =
-                switch (fields.group(1)) {
-                    case "client.connected" -> {
-                        client.connects++;
-                        yield advance(client, epoch > client.epoch && client.state != State.CONNECTED, State.CONNECTED);
-                    }
-                    case "client.disconnected" ->
-                        advance(client, same && client.state == State.CONNECTED, State.DISCONNECTED);
-                    case "session.expired" ->
-                        advance(client, same && client.state == State.DISCONNECTED, State.EXPIRED);
-                    default -> client.state == State.UNKNOWN || same && client.state == State.CONNECTED;
-                };
+        boolean valid = switch (fields.group(1)) {
+            case "client.connected" -> {
+                client.connects++;
+                yield advance(client, epoch > client.epoch && client.state != State.CONNECTED, State.CONNECTED);
+            }
+            case "client.disconnected" -> advance(client, same && client.state == State.CONNECTED, State.DISCONNECTED);
+            case "session.expired" -> advance(client, same && client.state == State.DISCONNECTED, State.EXPIRED);
+            default -> client.state == State.UNKNOWN || same && client.state == State.CONNECTED;
+        };
         // The bucket has no details of a connection whose CONNECT preceded the subscription, and may lack its event.
         boolean early = client.timeMillis < fromMillis || !wasConnected && json.contains("\"connected_at\":null");
         if (!valid && !(early && epoch > client.epoch)) {

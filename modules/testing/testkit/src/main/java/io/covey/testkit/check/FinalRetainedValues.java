@@ -26,8 +26,12 @@ public final class FinalRetainedValues {
      */
     public String poll(Node node, Map<String, String> expected) {
         Map<String, String> read = new HashMap<>();
-        node.operatorLoop().submit(() -> node.retained(node.operatorShard())
-                .read(filter, each -> read.put(each.topic(), new String(each.payload(), UTF_8)), () -> stored = read));
+        node.operatorLoop()
+                .submit(() -> node.retained(node.operatorShard())
+                        .read(
+                                filter,
+                                each -> read.put(each.topic(), new String(each.payload(), UTF_8)),
+                                () -> stored = read));
         for (String topic : new TreeSet<>(expected.keySet())) {
             String actual = stored.getOrDefault(topic, "");
             if (!Objects.equals(actual, expected.get(topic))) { // [MQTT-3.3.1-5]

@@ -225,15 +225,14 @@ public final class SimulatedReceipts implements SimulatedFeature {
         if (fields.group(4).equals("dropped")) {
             message.dropped.add(fields.group(2).isEmpty() ? fields.group(1) : GROUP);
         }
-        boolean isTrue =
-                switch (fields.group(5)) {
-                    case "", "rejected" -> device != null && device.hasResponded(id, fields.group(4));
-                    case "queue_full" -> hasSmallQueues;
-                    case "expired" -> message.expires;
-                    case "clean_start" -> device != null && device.cleanStarts() > 0;
-                    case "no_member", "no_subscribers" -> true; // the required receivers show a false one
-                    default -> false;
-                };
+        boolean isTrue = switch (fields.group(5)) {
+            case "", "rejected" -> device != null && device.hasResponded(id, fields.group(4));
+            case "queue_full" -> hasSmallQueues;
+            case "expired" -> message.expires;
+            case "clean_start" -> device != null && device.cleanStarts() > 0;
+            case "no_member", "no_subscribers" -> true; // the required receivers show a false one
+            default -> false;
+        };
         // A retransmission may find that the receiver has subscribed or left meanwhile.
         if (!isTrue || (message.reported.contains("") && message.reported.size() > 1 && message.transmissions == 1)) {
             throw new History.InvariantViolated("[one outcome] untrue: " + json);

@@ -122,9 +122,10 @@ final class BackupRestore {
             }
         }
         for (int p = 0; p < parts.size(); p++) {
-            redistribution.split(p, grid.restore(parts.get(p).snapshot()), (target, bytes) -> fragments
-                    .get(target)
-                    .add(new ByteReader(bytes.toByteArray())));
+            redistribution.split(
+                    p,
+                    grid.restore(parts.get(p).snapshot()),
+                    (target, bytes) -> fragments.get(target).add(new ByteReader(bytes.toByteArray())));
         }
         return IntStream.range(0, count)
                 .mapToObj(p -> new Part(grid.snapshot(redistribution.merge(p, fragments.get(p))), chunks.get(p)))

@@ -47,13 +47,12 @@ final class SimulatedWallClocks {
     }
 
     private void set(int host) {
-        long most =
-                switch ((int) events.between(0, 3)) {
-                    case 0 -> 0;
-                    case 1 -> 20_000;
-                    case 2 -> 2 * HOUR_MILLIS;
-                    default -> DECADES_MILLIS;
-                };
+        long most = switch ((int) events.between(0, 3)) {
+            case 0 -> 0;
+            case 1 -> 20_000;
+            case 2 -> 2 * HOUR_MILLIS;
+            default -> DECADES_MILLIS;
+        };
         offMillis[host] = events.between(-most, most);
         note.accept(events.nowMillis() + " ms: the clock of host " + host + " is off by " + offMillis[host] + " ms");
     }

@@ -16,7 +16,12 @@ import org.jspecify.annotations.Nullable;
  * @param client null if the bucket has no details of the connection
  */
 public record ClientEvent(
-        long timeMillis, String clientId, long epoch, String node, @Nullable ClientDetails client, Detail detail) {
+        long timeMillis,
+        String clientId,
+        long epoch,
+        String node,
+        @Nullable ClientDetails client,
+        Detail detail) {
     private static final int BYTES = 96;
 
     /** The part of an event that depends on its kind. */

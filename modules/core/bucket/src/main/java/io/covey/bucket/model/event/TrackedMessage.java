@@ -14,7 +14,12 @@ import org.jspecify.annotations.Nullable;
  * @param sent whether the receiver may have the message although it has not acknowledged it
  */
 public record TrackedMessage(
-        String id, String topic, QoS qos, long publishedAtMillis, @Nullable Sender sender, boolean sent) {
+        String id,
+        String topic,
+        QoS qos,
+        long publishedAtMillis,
+        @Nullable Sender sender,
+        boolean sent) {
 
     public static final int ID_CHARS_MAX = 128;
 
