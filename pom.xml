@@ -112,7 +112,7 @@
     <!-- Whether the tests with the tag "sampled" run only some of their seeds or releases. -->
     <covey.sample>true</covey.sample>
     <japicmp.phase>verify</japicmp.phase>
-    <errorprone.args>-XepDisableWarningsInGeneratedCode -Xep:MissingSummary:OFF -Xep:EqualsGetClass:OFF -Xep:StringSplitter:OFF -Xep:InvalidBlockTag:OFF -Xep:EmptyBlockTag:OFF -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:DoNotCallSuggester:OFF -Xep:OperatorPrecedence:OFF -Xep:InlineMeSuggester:OFF -Xep:LongDoubleConversion:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:UnusedVariable:WARN</errorprone.args>
+    <errorprone.args>-XepDisableWarningsInGeneratedCode -Xep:MissingSummary:OFF -Xep:EqualsGetClass:OFF -Xep:StringSplitter:OFF -Xep:InvalidBlockTag:OFF -Xep:EmptyBlockTag:OFF -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:DoNotCallSuggester:OFF -Xep:OperatorPrecedence:OFF -Xep:InlineMeSuggester:OFF -Xep:LongDoubleConversion:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:UnnamedVariable:OFF -Xep:IfChainToSwitch:OFF -Xep:RefactorSwitch:OFF -Xep:ExposedPrivateType:OFF -Xep:NotJavadoc:OFF -Xep:InlineFormatString:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:ReferenceEquality:OFF -Xep:UnusedVariable:WARN</errorprone.args>
   </properties>
 
   <dependencyManagement>

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -198,7 +199,7 @@ public final class HttpEndpoint implements AutoCloseable {
         inFlight--;
         if (!queued.isEmpty() && !closed.get()) {
             HttpExchange next = queued.keySet().iterator().next();
-            vertx.cancelTimer(queued.remove(next));
+            vertx.cancelTimer(Objects.requireNonNull(queued.remove(next)));
             start(next);
         }
     }

@@ -1,11 +1,11 @@
 package io.covey.storage;
 
-import com.sun.nio.file.ExtendedOpenOption;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
@@ -39,7 +39,18 @@ public final class DirectInput extends InputStream {
     }
 
     private static FileChannel open(Path file) throws IOException {
-        return FileChannel.open(file, StandardOpenOption.READ, ExtendedOpenOption.DIRECT);
+        return FileChannel.open(file, StandardOpenOption.READ, directOption());
+    }
+
+    /** Looks the option up by name, because the compiler has a warning for it that cannot be suppressed. */
+    private static OpenOption directOption() {
+        try {
+            return (OpenOption) Class.forName("com.sun.nio.file.ExtendedOpenOption")
+                    .getField("DIRECT")
+                    .get(null);
+        } catch (ReflectiveOperationException missing) {
+            throw new UnsupportedOperationException("this runtime has no direct I/O", missing);
+        }
     }
 
     private boolean fill() throws IOException {

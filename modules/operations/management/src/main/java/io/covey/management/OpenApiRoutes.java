@@ -10,6 +10,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the OpenAPI document, which specifies the REST API, and the caller's identity at {@code /api/v1/me}. */
@@ -39,7 +40,9 @@ public final class OpenApiRoutes implements Routes {
     /** Generates the document on the first request, so that it costs most nodes neither startup time nor heap. */
     private void sendDocument(RoutingContext context) {
         if (generated == null) {
-            generated = context.vertx().executeBlocking(OpenApiRoutes::document, false);
+            generated = context.vertx()
+                    .executeBlocking(OpenApiRoutes::document, false)
+                    .map(Objects::requireNonNull);
         }
         generated
                 .onFailure(context::fail)

@@ -46,6 +46,7 @@ public abstract class RoamingClient implements Closeable {
     private volatile @Nullable Wire wire;
 
     /** Does nothing yet. The ports are those of the nodes, the first one to begin with. */
+    @SuppressWarnings("this-escape") // the thread starts only later
     public RoamingClient(String clientId, Mqtt mqtt, List<Integer> ports) {
         this.clientId = clientId;
         this.mqtt = mqtt;

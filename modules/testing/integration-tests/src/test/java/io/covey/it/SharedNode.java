@@ -28,7 +28,7 @@ public final class SharedNode implements ParameterResolver {
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
         NodeProcess node = context.getRoot()
                 .getStore(ExtensionContext.Namespace.create(SharedNode.class))
-                .getOrComputeIfAbsent("node", key -> start(), Running.class)
+                .computeIfAbsent("node", key -> start(), Running.class)
                 .node();
         Waiting.atMost(Duration.ofSeconds(Waiting.PATIENCE_SECONDS))
                 .alias("the shared node is ready")

@@ -84,7 +84,7 @@ public final class Fuzz {
     }
 
     private boolean takes(Parser parser, byte[] input) throws Exception {
-        long thread = Thread.currentThread().getId();
+        long thread = Thread.currentThread().threadId();
         long allocated = threads.getThreadAllocatedBytes(thread);
         long cpuNanos = threads.getCurrentThreadCpuTime();
         boolean taken = parser.takes(input);

@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /** Runs a simulation for consecutive seeds on a number of threads. */
 public record SeedSearch(int threads) {
@@ -37,7 +38,7 @@ public record SeedSearch(int threads) {
         System.out.println("running new seeds: first=" + first + "; replay: " + replayCommand.apply(first));
         long startNanos = System.nanoTime();
         AtomicLong passed = new AtomicLong();
-        AtomicReference<AssertionError> failure = new AtomicReference<>();
+        AtomicReference<@Nullable AssertionError> failure = new AtomicReference<>();
         runWhile(first, Integer.MAX_VALUE, seed -> {
             try {
                 simulation.accept(seed);

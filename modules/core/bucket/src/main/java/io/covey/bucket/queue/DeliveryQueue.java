@@ -285,6 +285,7 @@ public final class DeliveryQueue implements SpillableQueue {
     }
 
     /** Dispatches waiting entries until the window is full, dropping expired ones. */
+    @SuppressWarnings("LoopConditionChecker") // without a window, nothing is dispatched or dropped
     public void dispatchWaiting(int window, long nowMillis, List<QueueEntry> out) {
         if (waiting.hasBroadcasts()
                 && memoryAccount.limits().queueOverflow() == QueueOverflow.DROP_OLDEST

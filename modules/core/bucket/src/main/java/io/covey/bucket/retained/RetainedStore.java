@@ -419,6 +419,7 @@ public final class RetainedStore {
                     cursor.next();
                     return cursor.value();
                 })
+                .<RetainedValue>map(Objects::requireNonNull)
                 .iterator();
     }
 

@@ -24,6 +24,7 @@ public final class PayloadPool {
      * The arrays that {@link #register} has seen, so that it computes each checksum once. Arrays are compared by
      * identity.
      */
+    @SuppressWarnings("UndefinedEquals") // arrays are compared by identity
     private static final Map<byte[], Boolean> REGISTERED = new WeakHashMap<>();
 
     private PayloadPool() {}

@@ -10,6 +10,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Worker threads that rebuild buckets while the caller reads files. All tasks of one partition run in order on the same
@@ -23,7 +24,7 @@ final class RecoveryThreads implements AutoCloseable {
     private static final long PENDING_BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
 
     private final List<ThreadPoolExecutor> threads = new ArrayList<>();
-    private final AtomicReference<Throwable> failure = new AtomicReference<>();
+    private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private long pendingBytes;
 
     /** A task that may fail because it reads a file. */

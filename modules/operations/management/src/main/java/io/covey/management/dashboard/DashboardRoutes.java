@@ -10,6 +10,7 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +47,7 @@ public final class DashboardRoutes implements Routes {
     private void read(RoutingContext context, Consumer<DashboardFiles> use) {
         Future<DashboardFiles> reading = files;
         if (reading == null) {
-            reading = context.vertx().executeBlocking(DashboardFiles::read);
+            reading = context.vertx().executeBlocking(DashboardFiles::read).map(Objects::requireNonNull);
             files = reading;
         }
         reading.onSuccess(use::accept).onFailure(context::fail);

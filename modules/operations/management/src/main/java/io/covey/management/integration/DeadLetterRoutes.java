@@ -183,7 +183,7 @@ public final class DeadLetterRoutes implements Routes {
                 pages.stream().anyMatch(page -> page.next() != null),
                 pages.stream()
                         .map(Page::missing)
-                        .max(Comparator.comparing(Missing::partitions))
+                        .max(Comparator.comparingInt(Missing::partitions))
                         .orElseThrow());
     }
 

@@ -34,6 +34,7 @@ import io.vertx.ext.web.Router;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -168,7 +169,8 @@ public final class PreviewRoutes implements Routes {
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(request.seconds());
         Context context = vertx.getOrCreateContext();
         return vertx.executeBlocking(() -> prepare.apply(request.change()))
-                .compose(proposal -> {
+                .compose(prepared -> {
+                    var proposal = Objects.requireNonNull(prepared);
                     Tally tally = new Tally();
                     return Future.join(
                                     examineConnections(context, proposal, deadlineNanos, tally),

@@ -73,7 +73,7 @@ final class TraceRecorder {
             keep(step);
         } else if (step.message() != 0) {
             // Choose the ring buffer by thread id to reduce lock contention.
-            others[(int) Thread.currentThread().getId() % RINGS].add(step);
+            others[(int) Thread.currentThread().threadId() % RINGS].add(step);
         }
     }
 

@@ -43,7 +43,7 @@ final class ThreadProbe {
             postedNanos = now;
             waitedNanos = PENDING;
             thread.execute(() -> {
-                threadId = Thread.currentThread().getId();
+                threadId = Thread.currentThread().threadId();
                 waitedNanos = System.nanoTime() - now;
             });
         }

@@ -29,7 +29,6 @@ public final class ConnectedRun implements Callable<Integer> {
     private static final int POLL_MILLIS = 500;
     private static final int PROGRESS_MILLIS = 10_000;
 
-    /** The time from SIGTERM to SIGKILL, as in Kubernetes by default. */
     /** The {@code node.stop-timeout} that {@code scripts/bench} sets. */
     private static final int GRACE_SECONDS = 540;
 

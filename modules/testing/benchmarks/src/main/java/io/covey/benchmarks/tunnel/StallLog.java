@@ -37,7 +37,7 @@ final class StallLog {
     private static void probe(EventLoop loop, Thread thread) throws InterruptedException {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         long begun = System.nanoTime();
-        long cpuBefore = threads.getThreadCpuTime(thread.getId());
+        long cpuBefore = threads.getThreadCpuTime(thread.threadId());
         Semaphore ran = new Semaphore(0);
         loop.execute(ran::release);
         if (!ran.tryAcquire(STALL_MILLIS, TimeUnit.MILLISECONDS)) {
@@ -47,7 +47,7 @@ final class StallLog {
             LOG.warn(
                     "event loop stalled; millis={} cpuMillis={} at={}",
                     TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun),
-                    TimeUnit.NANOSECONDS.toMillis(threads.getThreadCpuTime(thread.getId()) - cpuBefore),
+                    TimeUnit.NANOSECONDS.toMillis(threads.getThreadCpuTime(thread.threadId()) - cpuBefore),
                     stack);
         }
     }
