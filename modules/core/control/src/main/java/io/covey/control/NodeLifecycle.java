@@ -14,6 +14,9 @@ public interface NodeLifecycle {
     /** Hands over the routes of an incarnation that has ended, so that the next one loads only their changes. */
     default void keepRoutes(RouteTableWriter routes) {}
 
+    /** Offers the complete routes in each tick, so that the process can save them. The writer is only lent to this call. */
+    default void offerRoutes(RouteTableWriter routes) {}
+
     /** Returns the argument of the previous incarnation's {@link #keepRoutes} once, or an empty table. */
     default RouteTableWriter takeRoutes() {
         return new RouteTableWriter();

@@ -159,6 +159,9 @@ final class RouteReplication {
     void tick(long nowMillis) {
         loader.tick(nowMillis);
         feeds.expire(nowMillis);
+        if (complete) {
+            ports.lifecycle().offerRoutes(writer);
+        }
     }
 
     /** Handles a message with routes, or a request for them. Routes of a non-member would never be removed. */

@@ -4,6 +4,7 @@ import io.covey.protocol.topic.EventTopics;
 import io.covey.protocol.topic.TopicFilters;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -58,6 +59,31 @@ final class HashedRouteWriter {
     /** Returns null for a filter that is never hashed, because the table needs its text. */
     private static @Nullable FilterPattern patternOf(String filter) {
         return TopicFilters.isShared(filter) || EventTopics.interestOf(filter) != 0 ? null : FilterPattern.of(filter);
+    }
+
+    RouteHashing hashing() {
+        return hashing;
+    }
+
+    /** Returns whether an entry belongs to this generation of its partition's routes. */
+    static boolean isOfGeneration(long entry, int generation) {
+        return ((entry ^ generation) & GENERATION_MASK) == 0;
+    }
+
+    /** Adds the saved entries of a pattern to a writer that has neither reloaded a partition nor added a route. */
+    void restore(FilterPattern pattern, long[] entries) {
+        Arrays.setAll(entries, index -> entries[index] & ~(long) GENERATION_MASK);
+        Table table = new Table(pattern);
+        table.entries = LongBag.of(entries);
+        tables.put(pattern, table);
+        for (int i = 0; i < entries.length; i++) {
+            RouteSource partition = partitions.apply(HashedRoutes.partitionOf(entries[i]));
+            partition.hashedEntries++;
+            partition.hashedRoutes++;
+            filters += i > 0 && LongBag.hasHashAt(entries, i - 1, entries[i] & ~LongBag.VALUE_MASK) ? 0 : 1;
+        }
+        routes += entries.length;
+        built = null;
     }
 
     /** Adds a route of a partition, or returns false if it belongs in the trie. */
@@ -179,7 +205,7 @@ final class HashedRouteWriter {
             Sweep sweep = sweeps.getFirst();
             for (long entry : sweep.leaves.next()) {
                 RouteSource partition = partitions.apply(HashedRoutes.partitionOf(entry));
-                boolean isStale = ((entry ^ partition.generation) & GENERATION_MASK) != 0;
+                boolean isStale = !isOfGeneration(entry, partition.generation);
                 if (isStale && !partition.reloading && removeEntry(sweep.table, entry, partition)) {
                     steps++;
                 }

@@ -29,6 +29,21 @@ final class LongBag {
         this.root = root;
     }
 
+    /** Builds a bag from its entries, which it sorts. */
+    static LongBag of(long[] entries) {
+        Arrays.sort(entries);
+        return new LongBag(tree(entries, ROOT_SHIFT));
+    }
+
+    private static Object tree(long[] sorted, int shift) {
+        if (sorted.length <= LEAF_ENTRIES_MAX || shift < LAST_SHIFT) {
+            return sorted;
+        }
+        Object[] children = split(sorted, shift);
+        Arrays.setAll(children, child -> tree((long[]) children[child], shift - LEVEL_BITS));
+        return children;
+    }
+
     boolean isEmpty() {
         return root instanceof long[] leaf && leaf.length == 0;
     }

@@ -3,6 +3,7 @@ package io.covey.routing;
 import static io.covey.routing.ShardRoute.mix;
 
 import io.covey.protocol.topic.TopicFilters;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
@@ -338,6 +339,52 @@ public final class RouteTableWriter {
             changed = false;
         }
         return current;
+    }
+
+    /** Returns a number that changes with the routes of any partition. */
+    public long partitionsStamp() {
+        return Arrays.stream(partitions)
+                .filter(Objects::nonNull)
+                .mapToLong(source -> mix(source.version + source.digest))
+                .sum();
+    }
+
+    /** Returns the routes of the partitions that are not being reloaded. Only references to the filters are copied. */
+    public SavedRoutes save() {
+        changed |= hashed.hasChanged(); // building them here must not hide the change from current()
+        HashedRoutes hashedNow = hashed.build();
+        List<SavedRoutes.Partition> saved = new ArrayList<>();
+        for (RouteSource source : partitions) {
+            if (source != null && !source.reloading) {
+                List<String> filters = source.listFilters();
+                retainedShapes.forEach((route, holders) -> {
+                    if (holders.get(source.index)) {
+                        filters.add(route);
+                    }
+                });
+                saved.add(new SavedRoutes.Partition(
+                        source.index, source.version, source.digest, source.generation, filters));
+            }
+        }
+        return new SavedRoutes(hashed.hashing(), saved, hashedNow.patterns());
+    }
+
+    void restoreHashed(FilterPattern pattern, long[] entries) {
+        hashed.restore(pattern, entries);
+    }
+
+    /** Completes a partition's saved routes. Call it after {@link #restoreHashed}. */
+    void restore(int partition, long version, long digest, List<String> filters) {
+        RouteSource source = source(partition);
+        for (String filter : filters) {
+            if (filter.startsWith(RouteTable.RETAINED_SHAPES_PREFIX)) {
+                routeShapes(source, filter, PARTITION_FLAGS);
+            } else {
+                routeInTrie(source, filter, PARTITION_FLAGS);
+            }
+        }
+        source.version = version;
+        source.digest = digest;
     }
 
     /** Returns the known version of a partition's routes, or 0. */
