@@ -36,6 +36,16 @@ public enum Degradation {
         return this == CPU_STARVED || this == SLOW_RESPONSES || this == UNKNOWN;
     }
 
+    /** Returns whether this keeps other nodes from joining: they need the node's partition threads, and its routes. */
+    boolean blocksJoins() {
+        return isOwnStall() || this == EVENT_BUS_BLOCKED;
+    }
+
+    /** Returns whether this is a stall that the node itself measures and reports. */
+    boolean isOwnStall() {
+        return this == DISK_STALLED || this == THREAD_BLOCKED;
+    }
+
     /** Returns the value for metric labels and the REST API. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>Each member probes all others twice a second. A response has its sender's complaints and vote.
- *   <li>A member with a lease votes for the first suspect that the {@link ExclusionRule} allows.
+ *   <li>A member votes for the first suspect that the {@link ExclusionRule} allows. It needs a lease for that, unless
+ *       the suspect keeps it from getting one.
  *   <li>A member that sees a quorum of votes excludes the node, and the others adopt that from its responses.
  *   <li>They ignore everything from the node but probes, and remove it. The lease and the failover then treat it like
  *       an isolated node, so no guarantee depends on this class.
@@ -30,7 +31,7 @@ public final class ExclusionProtocol {
     public static final int TICK_MILLIS = 500;
 
     /** Nodes do not recover from a shared fault at the same instant, so none is excluded this soon after one. */
-    private static final int SHARED_FAULT_GRACE_MILLIS = 10_000;
+    private static final int SHARED_FAULT_GRACE_MILLIS = 7_000;
 
     /**
      * How long to wait for more evidence before excluding one end of a link. Packet loss can stall one of a node's
@@ -273,7 +274,8 @@ public final class ExclusionProtocol {
                 || nowMillis - sharedFaultMillis < SHARED_FAULT_GRACE_MILLIS
                 || (ambiguous && nowMillis - unambiguousMillis < AMBIGUITY_GRACE_MILLIS)
                 || candidate.id().equals(view.self())
-                || !vitals.has(Flag.VOTER)) {
+                || hasRecovered(candidate, nowMillis)
+                || !(vitals.has(Flag.VOTER) || candidate.cause().blocksJoins())) {
             return null;
         }
         // Other members may still count the previous vote, and two quorums must not exclude two nodes concurrently.
@@ -286,6 +288,12 @@ public final class ExclusionProtocol {
         lastVote = vote;
         lastVoteMillis = nowMillis;
         return candidate;
+    }
+
+    /** Returns whether a stall is over. Its symptom outlasts it by seconds, and an exclusion would then only harm. */
+    private boolean hasRecovered(DegradedNode node, long nowMillis) {
+        HealthReport report = reports(nowMillis).get(node.id());
+        return node.cause().isOwnStall() && report != null && report.vitals().fault() == null;
     }
 
     /** Starts a probation. A member that has joined after the exclusion only follows the reports of the others. */
@@ -328,6 +336,11 @@ public final class ExclusionProtocol {
         }
         if (probation.hasLostSurvivor(others) && anyHas.test(Flag.LACKS_DATA)) {
             return "the cluster needs its data";
+        }
+        if (probation.isHealthy(nowMillis)
+                && suspects.stream().anyMatch(each -> each.obstacle() == Suspect.Obstacle.TOO_FEW_NODES)) {
+            // The merge takes seconds, so it cannot wait until that fault is persistent.
+            return "the cluster needs it in place of a degraded node"; // [degraded progress]
         }
         if (anyHas.test(Flag.DISABLED)) {
             return Suspect.Obstacle.DISABLED.description();

@@ -79,7 +79,7 @@ final class ExclusionRule {
         return !complaint.cause().mayBeOverload();
     }
 
-    /** Blames members until the rest have no such complaint among them, and returns the voters of that rest. */
+    /** Blames members until the rest have no such complaint among them, and returns the reported vitals of that rest. */
     private List<Vitals> blame(Predicate<Complaint> kind) {
         while (unexplained.stream().anyMatch(kind)) {
             // On a tie, the youngest member is blamed, which avoids a change of Hazelcast's master.
@@ -93,10 +93,7 @@ final class ExclusionRule {
             unexplained.removeIf(each -> each.involves(worst));
             remaining.remove(worst);
         }
-        return remaining.stream()
-                .map(this::vitals)
-                .filter(each -> each.has(Flag.VOTER))
-                .toList();
+        return remaining.stream().filter(reports::containsKey).map(this::vitals).toList();
     }
 
     /** Counts a member's affected links. A complaint about itself outweighs them all. */
@@ -123,7 +120,13 @@ final class ExclusionRule {
                 .filter(each -> each.persistent() == persistent)
                 .toList();
         boolean stalls = decisive.stream().anyMatch(ExclusionRule::isStall);
-        List<Vitals> others = stalls ? working : responsive;
+        List<Vitals> healthy = stalls ? working : responsive;
+        // A joining node gets its lease only after the exclusion of a node that blocks it. [degraded progress]
+        boolean countsUnleased = decisive.stream().anyMatch(each -> each.cause().blocksJoins())
+                && healthy.stream().anyMatch(each -> each.has(Flag.FORMED));
+        List<Vitals> others = healthy.stream()
+                .filter(each -> countsUnleased || each.has(Flag.VOTER))
+                .toList();
         Obstacle obstacle = checkCluster(others);
         if (obstacle == null) {
             obstacle = stalls ? checkDisks(node, decisive, others) : checkLoad(node, complaints, others);

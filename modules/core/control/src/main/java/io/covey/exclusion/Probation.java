@@ -71,6 +71,11 @@ final class Probation {
                         new DegradedNode(node.id(), node.name(), cause, List.of()), exclusion.probationMillis()));
     }
 
+    /** Returns whether the latest sample found no symptom. */
+    boolean isHealthy(long nowMillis) {
+        return unhealthyMillis < nowMillis;
+    }
+
     boolean isPassed(long nowMillis) {
         return nowMillis - unhealthyMillis >= exclusion.probationMillis();
     }

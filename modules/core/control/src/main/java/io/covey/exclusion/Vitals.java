@@ -39,7 +39,9 @@ public record Vitals(
         /** Its machine or container has no CPU time for another node's work. */
         SATURATED,
         /** It needs a partition or queued messages that no member has. */
-        LACKS_DATA
+        LACKS_DATA,
+        /** It has seen the cluster formed, so that no recovery waits for all nodes. */
+        FORMED
     }
 
     public boolean has(Flag flag) {

@@ -97,6 +97,31 @@ class ExclusionProtocolTest {
         cluster.nodes.forEach(each -> each.fault = null);
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"DISK_STALLED", "THREAD_BLOCKED"})
+    void nodesWithoutALeaseExcludeTheNodeThatKeepsThemFromJoining(Degradation cause) { // [degraded progress]
+        node(0).flags.remove(Flag.VOTER);
+        node(2).flags.remove(Flag.VOTER);
+        degrade(1, cause);
+        cluster.run(30);
+        assertThat(cluster.exclusions).as("a recovery needs every node").isEmpty();
+
+        node(0).flags.add(Flag.FORMED);
+        cluster.run(3);
+
+        assertThat(cluster.exclusions).containsExactly("n1 " + cause.label());
+    }
+
+    @Test
+    void aNodeWithoutALeaseDoesNotReplaceOneThatStillServes() { // [safe exclusion]
+        cluster.nodes.forEach(each -> each.flags.add(Flag.FORMED));
+        node(2).flags.remove(Flag.VOTER);
+        degrade(1, Degradation.DISK_FULL);
+        cluster.run(30);
+
+        assertThat(cluster.exclusions).isEmpty();
+    }
+
     @Test
     void theYoungerEndOfACutLinkIsExcluded() {
         cluster.network = (from, to, route) -> from + to == 1 ? LOST : 0;
@@ -295,7 +320,10 @@ class ExclusionProtocolTest {
                 cluster.run(1);
                 assertThat(cluster.readmissions)
                         .as("seed %d", seed)
-                        .isSubsetOf("it is healthy again", "the other end of its link is degraded");
+                        .isSubsetOf(
+                                "it is healthy again",
+                                "the other end of its link is degraded",
+                                "the cluster needs it in place of a degraded node");
                 assertThat(cluster.members.stream()
                                 .flatMapToInt(each -> each.complete.stream())
                                 .distinct())
@@ -305,6 +333,23 @@ class ExclusionProtocolTest {
             exclusions += cluster.exclusions.size();
         }
         assertThat(exclusions).isGreaterThan(60);
+    }
+
+    @Test
+    void aHealedNodeEndsItsProbationEarlyWhenAnotherDegrades() { // [degraded progress]
+        for (int round = 0; round < 3; round++) {
+            heal();
+            cluster.run(30);
+            degrade(2, Degradation.DISK_STALLED);
+            cluster.run(10);
+        }
+        assertThat(node(2).status.own().probationMillis()).isGreaterThan(60_000);
+
+        heal();
+        degrade(1, Degradation.DISK_STALLED);
+        cluster.run(12);
+
+        assertThat(cluster.members).containsExactlyInAnyOrder(node(0), node(2));
     }
 
     @Test
