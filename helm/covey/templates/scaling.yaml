@@ -23,7 +23,7 @@ spec:
 {{- end }}
 {{- if and .Values.scaleDownGuard.enabled .State.clustered }}
 {{- $policy := print .State.name "." .Release.Namespace }}
-{{- $step := max 1 (dig "backup-count" 1 .State.config.cluster) }}
+{{- $step := max 1 (int (dig "backup-count" 1 .State.config.cluster)) }}
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy

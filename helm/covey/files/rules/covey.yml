@@ -188,7 +188,7 @@ groups:
           severity: page
         annotations:
           summary: "{{ or $labels.pod $labels.instance }} is waiting for other nodes to complete recovery"
-          description: "/health/ready names the missing nodes. Start them, or lower cluster.recovery-members. Lowering it loses data if more than cluster.backup-count nodes are missing."
+          description: "/health/ready names the missing nodes. Start them, or lower cluster.recovery-members. Lowering it can lose data if more than one node is missing."
 
       - alert: CoveyDamagedPartitions
         expr: covey_recovery_partitions{job="covey", state="damaged"} > 0

@@ -25,6 +25,11 @@ public record MembershipSettings(
                 false, configuredMembers, minimumMembers, SINGLE.leaseMillis, SINGLE.leaseRenewMillis);
     }
 
+    /** Returns the quorum until the nodes have agreed on the cluster size. */
+    public int initialQuorum() {
+        return Math.max(minimumMembers, configuredMembers / 2 + 1);
+    }
+
     /** Returns a copy with the given lease duration, renewed five times per duration. */
     public MembershipSettings withLease(int millis) {
         return new MembershipSettings(single, configuredMembers, minimumMembers, millis, Math.max(1, millis / 5));

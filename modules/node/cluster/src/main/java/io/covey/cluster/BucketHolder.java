@@ -19,7 +19,6 @@ public final class BucketHolder {
 
     private static final Logger LOG = LoggerFactory.getLogger(BucketHolder.class);
 
-    private final ReplicaTail tail = new ReplicaTail();
     private final List<Runnable> awaitingBuild = new ArrayList<>(0);
     private @Nullable Bucket bucket;
     private @Nullable PendingReplica pending;
@@ -83,6 +82,14 @@ public final class BucketHolder {
         return pending != null || bucket != null && bucket.distinctBytes() >= LARGE_BYTES;
     }
 
+    /** Returns the bucket's estimated size in memory, without building it. */
+    public long bytes() {
+        if (pending != null) {
+            return pending.bucketBytes();
+        }
+        return bucket == null ? 0 : bucket.distinctBytes();
+    }
+
     /** Returns the partition, or -1 before the replica's first batch. Hazelcast does not pass it to a serializer. */
     public int partition() {
         return partition;
@@ -90,10 +97,6 @@ public final class BucketHolder {
 
     public void setPartition(int known) {
         partition = known;
-    }
-
-    public ReplicaTail tail() {
-        return tail;
     }
 
     /** Writes a replica that has arrived to disk, unless that was attempted before. */
@@ -115,7 +118,7 @@ public final class BucketHolder {
         bucket = received.bucket;
         unlogged = received.unlogged;
         discarded = false;
-        tail.clear();
+
         endPending();
         pending = received.pending;
     }

@@ -108,19 +108,20 @@ public record ClusterSettings(
      *
      * @param partitionCount the number of buckets, fixed when the cluster is created
      * @param backupCount replicas of each bucket in addition to the owner's, 0 to 6
-     * @param backupsRequired the owner rejects batches while fewer backups than this are assigned. A value below
-     *     {@code backupCount} allows acknowledged messages with fewer replicas
+     * @param isAutomatic whether the count of an existing cluster replaces {@code backupCount}
      * @param limits the size limits of a bucket
      */
-    public record Buckets(int partitionCount, int backupCount, int backupsRequired, BucketLimits limits) {
+    public record Buckets(int partitionCount, int backupCount, boolean isAutomatic, BucketLimits limits) {
         public Buckets {
             require(partitionCount >= 1, "the partition count must be at least 1, not " + partitionCount);
             require(
                     backupCount >= 0 && backupCount <= BACKUP_COUNT_MAX,
                     "the backup count must be 0 to " + BACKUP_COUNT_MAX + ", not " + backupCount);
-            require(
-                    backupsRequired >= 0 && backupsRequired <= backupCount,
-                    "required backups must be 0 to the backup count " + backupCount + ", not " + backupsRequired);
+        }
+
+        /** Returns the fewest backups with which an owner accepts a batch: with them, it is a majority of the replicas. */
+        public int backupsRequired() {
+            return (backupCount + 1) / 2;
         }
     }
 
@@ -290,6 +291,23 @@ public record ClusterSettings(
                 timing,
                 secret,
                 spoken,
+                nodeName,
+                encryption,
+                zone,
+                formatLimit,
+                isDrill);
+    }
+
+    /** Returns these settings with another backup count. */
+    public ClusterSettings withBackupCount(int count) {
+        return new ClusterSettings(
+                clusterName,
+                address,
+                members,
+                new Buckets(buckets.partitionCount, count, buckets.isAutomatic, buckets.limits),
+                timing,
+                secret,
+                tls,
                 nodeName,
                 encryption,
                 zone,

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -112,6 +113,11 @@ public final class ClusterStorage {
         return disk == null ? BucketJournal.NONE : disk;
     }
 
+    /** Returns whether the disk is nearly full. */
+    public boolean isFull() {
+        return disk != null && disk.isFull();
+    }
+
     public SpillSettings spill() {
         return spill;
     }
@@ -147,6 +153,18 @@ public final class ClusterStorage {
     public void recordFormation(String formation) {
         if (directory != null && !directory.formation().equals(formation)) {
             directory.recordFormation(formation);
+        }
+    }
+
+    /** Returns the backup count that {@link #recordBackupCount} has stored on disk. */
+    public OptionalInt backupCount() {
+        return directory == null ? OptionalInt.empty() : directory.backupCount();
+    }
+
+    /** Records the cluster's backup count on disk. Blocks if it has changed. */
+    public void recordBackupCount(int count) {
+        if (directory != null) {
+            directory.recordBackupCount(count);
         }
     }
 

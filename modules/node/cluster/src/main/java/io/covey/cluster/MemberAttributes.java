@@ -17,6 +17,9 @@ public final class MemberAttributes {
     /** The settings that must be equal on all members. */
     public static final String COMMON = "covey.common";
 
+    /** The member's {@code cluster.minimum-members}. */
+    public static final String MINIMUM = "covey.minimum-members";
+
     /** How many threads serve the member's partitions. */
     public static final String PARTITION_THREADS = "covey.partition-threads";
 
@@ -38,6 +41,11 @@ public final class MemberAttributes {
     public static int partitionThreads(Member member) {
         String count = member.getAttribute(PARTITION_THREADS);
         return count == null ? 1 : Integer.parseInt(count);
+    }
+
+    /** Returns the fewest nodes with which a member serves, apart from its quorum. */
+    public static int minimumMembers(Member member) {
+        return Integer.parseInt(member.getAttributes().getOrDefault(MINIMUM, "0"));
     }
 
     /** Returns whether every member syncs before it acknowledges. */

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * (ADR 0026). Any thread may {@link #build} it; everything else is confined to the partition thread.
  */
 public final class PendingReplica {
-    private final ReplicaPosition position;
+    private ReplicaPosition position;
+    private final long bucketBytes;
     private final ReplicaVersion base;
     private final ReorderBuffer reorderBuffer = new ReorderBuffer();
     private final Queue<AppliedBatch> unapplied = new ConcurrentLinkedQueue<>();
@@ -33,8 +34,12 @@ public final class PendingReplica {
     private final List<Chunk> spilled = new ArrayList<>();
     private @Nullable Throwable failure;
 
-    /** @param decoder decodes the snapshot */
-    public PendingReplica(ReplicaPosition position, Supplier<Bucket> decoder) {
+    /**
+     * @param bucketBytes the bucket's estimated size in memory
+     * @param decoder decodes the snapshot
+     */
+    public PendingReplica(ReplicaPosition position, long bucketBytes, Supplier<Bucket> decoder) {
+        this.bucketBytes = bucketBytes;
         this.position = position;
         this.base = position.version();
         this.bucket = decoder;
@@ -50,6 +55,10 @@ public final class PendingReplica {
         return base;
     }
 
+    long bucketBytes() {
+        return bucketBytes;
+    }
+
     public ReorderBuffer reorderBuffer() {
         return reorderBuffer;
     }
@@ -60,7 +69,7 @@ public final class PendingReplica {
     }
 
     /**
-     * Adds the next batch, which the log already has.
+     * Adds the next batch. The log must have it before it is confirmed.
      *
      * @param chunks receives the chunks that the batches spill, before the bucket can be used
      */
@@ -69,6 +78,23 @@ public final class PendingReplica {
         position.advance(next.batch(), next.step());
         unappliedBytes.addAndGet(next.sizeBytes());
         unapplied.add(next);
+    }
+
+    /**
+     * Adopts the owner's position, which has the senders that a copy from this node's disk does not know yet.
+     *
+     * @param owners null if the owner has sent none, as Covey 0.5 does. The replica is then built to find it
+     */
+    public synchronized void adopt(@Nullable ReplicaPosition owners) {
+        if (owners == null) {
+            build(null);
+        }
+        ReplicaPosition next = owners == null && failure == null ? bucket.get().position() : owners;
+        if (next == null || !next.version().equals(position.version())) {
+            throw new ReplicaDivergedException(
+                    "a copy at " + position.version() + " does not match its owner's replica");
+        }
+        position = next;
     }
 
     /**

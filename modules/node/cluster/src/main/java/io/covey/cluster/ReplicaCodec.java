@@ -12,6 +12,7 @@ import io.covey.protocol.SplicedBytes;
 import io.covey.storage.format.EncodedSnapshot;
 import io.covey.storage.format.PayloadPool;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the two forms in which a large replica travels: a snapshot with its position, and a tail. Their first byte
@@ -22,8 +23,16 @@ public final class ReplicaCodec {
     private static final int TAIL = 0x7D;
     private static final int HEAD_CAPACITY = 4 << 10;
 
-    /** The batches that bring a copy of a partition to the state {@code end}. */
-    public record Tail(int partition, ReplicaVersion end, List<AppliedBatch> batches) {}
+    /**
+     * The batches that bring a copy of a partition to the state {@code end}.
+     *
+     * @param position the owner's position in that state; null from Covey 0.5
+     */
+    public record Tail(
+            int partition,
+            ReplicaVersion end,
+            List<AppliedBatch> batches,
+            @Nullable ReplicaPosition position) {}
 
     /** A snapshot, and what a backup needs to confirm the batches that follow it. */
     public record Positioned(ReplicaPosition position, EncodedSnapshot snapshot) {
@@ -34,9 +43,13 @@ public final class ReplicaCodec {
                     limits);
         }
 
+        public PendingReplica unbuilt(BucketLimits limits) {
+            return new PendingReplica(position, snapshot.bucketBytes(), () -> decode(limits));
+        }
+
         public BucketHolder toPending(BucketLimits limits) {
             return new BucketHolder(
-                    null, new PendingReplica(position, () -> decode(limits)), new UnloggedReplica(snapshot, List.of()));
+                    null, unbuilt(limits), new UnloggedReplica(snapshot.version(), snapshot, List.of()));
         }
     }
 
@@ -66,15 +79,21 @@ public final class ReplicaCodec {
                 position, new EncodedSnapshot(position.version(), bytes, bytes.length - in.remaining(), bucketBytes));
     }
 
-    public static SplicedBytes tail(Tail tail) {
+    public static SplicedBytes tail(int partition, ReplicaTail.Batches batches, ReplicaPosition end) {
         SplicedBytes bytes = new SplicedBytes(HEAD_CAPACITY);
-        tail.end.write(bytes.writer().u8(TAIL).varInt(tail.partition));
-        ListCodec.write(tail.batches, (to, batch) -> batch.write(to), bytes.writer());
+        end.version().write(bytes.writer().u8(TAIL).varInt(partition));
+        bytes.writer().varInt(batches.count());
+        bytes.append(batches.bytes());
+        end.write(bytes.writer());
         return bytes;
     }
 
     public static Tail readTail(byte[] bytes) {
         ByteReader in = new ByteReader(bytes, 1, bytes.length - 1).with(PayloadPool.payloadReader());
-        return new Tail(in.varInt(), ReplicaVersion.read(in), ListCodec.read(in, AppliedBatch::read));
+        return new Tail(
+                in.varInt(),
+                ReplicaVersion.read(in),
+                ListCodec.read(in, AppliedBatch::read),
+                in.remaining() > 0 ? ReplicaPosition.read(in) : null);
     }
 }

@@ -4,6 +4,7 @@ import io.covey.storage.RecoveredReplica;
 import java.lang.ref.SoftReference;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * them. Thread-safe.
  */
 public final class SpareReplicas {
+    private static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(2);
+
     private final Map<Integer, Spare> spares = new ConcurrentHashMap<>();
 
     private record Spare(SoftReference<RecoveredReplica> replica, long sinceNanos) {}
@@ -32,8 +35,12 @@ public final class SpareReplicas {
         spares.clear();
     }
 
-    /** Drops the buckets for which no owner keeps a tail any more. Call it periodically. */
+    public boolean contains(int partition) {
+        return spares.containsKey(partition);
+    }
+
+    /** Drops the buckets that no migration has used in time. Call it periodically. */
     public void expire() {
-        spares.values().removeIf(spare -> System.nanoTime() - spare.sinceNanos >= ReplicaTail.KEPT_NANOS);
+        spares.values().removeIf(spare -> System.nanoTime() - spare.sinceNanos >= KEPT_NANOS);
     }
 }

@@ -21,6 +21,7 @@ public final class TypeIds {
     public static final int SNAPSHOT_QUERY = 19;
     public static final int REPLICA_QUERY = 20;
     public static final int ACTIVATE_PROCESSOR = 21;
+    public static final int CATCH_UP_PROCESSOR = 22;
 
     private TypeIds() {}
 }

@@ -2,6 +2,8 @@ package io.covey.grid;
 
 import com.hazelcast.cluster.Address;
 import com.hazelcast.cluster.Member;
+import com.hazelcast.cluster.memberselector.MemberSelectors;
+import com.hazelcast.config.MapConfig;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.EndpointQualifier;
 import com.hazelcast.instance.impl.HazelcastInstanceImpl;
@@ -18,6 +20,7 @@ import com.hazelcast.internal.partition.impl.InternalPartitionServiceImpl;
 import com.hazelcast.internal.partition.impl.MigrationInterceptor;
 import com.hazelcast.internal.partition.operation.PartitionStateOperation;
 import com.hazelcast.internal.server.ServerConnection;
+import com.hazelcast.map.impl.MapContainer;
 import com.hazelcast.map.impl.MapService;
 import com.hazelcast.spi.impl.NodeEngineImpl;
 import com.hazelcast.spi.impl.PartitionSpecificRunnable;
@@ -28,6 +31,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.Iterator;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -224,6 +228,20 @@ public final class GridMember {
         return partition(partition).getReplicaIndex(PartitionReplica.from(node.getLocalMember()));
     }
 
+    /** Returns the number of members that accept partitions. */
+    public int dataMembers() {
+        return cluster.getSize(MemberSelectors.DATA_MEMBER_SELECTOR);
+    }
+
+    /** Changes a map's backup count on this member, which must not hold any of its entries yet. */
+    public void setBackupCount(String map, int count) {
+        MapConfig config = node.getConfig().getMapConfigs().get(map);
+        Objects.requireNonNull(config).setBackupCount(count); // a merge creates the container again
+        MapService service = engine().getService(MapService.SERVICE_NAME);
+        MapContainer container = service.getMapServiceContext().getMapContainer(map);
+        container.setMapConfig(new MapConfig(container.getMapConfig()).setBackupCount(count));
+    }
+
     /** Returns whether this member owns the partition. */
     public boolean isOwner(int partition) {
         return partition(partition).isLocal();
@@ -299,10 +317,13 @@ public final class GridMember {
         }
     }
 
-    /** Resumes migrations, which Hazelcast pauses after a failed one. Does nothing unless this member is the master. */
+    /**
+     * Resumes migrations, which Hazelcast pauses after a failed one. Does nothing unless this member is the master, nor
+     * while a join or a change of the master needs the same pause.
+     */
     public void resumeMigrations() {
         if (partitions.isLocalMemberMaster()) {
-            partitions.resumeMigration();
+            StableMembership.tryRun(cluster, partitions::resumeMigration);
         }
     }
 

@@ -1,7 +1,6 @@
 package io.covey.grid;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +20,8 @@ final class ReplicaRows {
      * @param current the present row, with null for a gap
      */
     static <T> List<@Nullable T> extend(List<T> holders, List<@Nullable T> current, List<T> members) {
-        List<@Nullable T> row = new ArrayList<>(Collections.nCopies(current.size(), null));
+        List<@Nullable T> row = new ArrayList<>(current);
+        row.replaceAll(_ -> null);
         List<T> unused = new ArrayList<>(members);
         unused.removeAll(holders);
         int length = Math.min(current.size(), members.size());

@@ -69,10 +69,7 @@ public final class SecureMemberFactory {
                         @Override
                         public Joiner createJoiner(Node node) {
                             Joiner configured = super.createJoiner(node);
-                            return configured instanceof DiscoveryJoiner
-                                    ? new DiscoveryJoiner(
-                                            node, new ConnectedPeerDiscovery(node), /* usePublicAddress= */ false)
-                                    : configured;
+                            return configured instanceof DiscoveryJoiner ? new ReachableJoiner(node) : configured;
                         }
                     });
             GridMember.of(started).cancelManagementPolling();

@@ -35,6 +35,12 @@
  * ms when it sees a pause</td></tr>
  * <tr><td>{@link ConnectedPeerDiscovery}</td><td>the oldest member on each side of a split brain probes the joiner's
  * addresses, skips those of its own side, and leaves the connections open</td></tr>
+ * <tr><td>{@link ReachableJoiner}</td><td>only that search uses the filtered addresses</td></tr>
+ * <tr><td>{@link StableMembership}</td><td>a join pauses migrations under the cluster service's lock, and a claim of
+ * the mastership sets {@code joinInProgress} while it pauses them</td></tr>
+ * <tr><td>{@link OwnerSwap}</td><td>a scheduled migration may give its source the index of its destination; a control
+ * task needs the partition service's lock, and clears the queue</td></tr>
+ * <tr><td>{@link GridMember#setBackupCount}</td><td>a map reads its backup count from its container each time</td></tr>
  * <tr><td>{@link MemberFence}</td><td>one packet type is unused; a connection has the id of its member, and a merge gives
  * that member a new id and new connections</td></tr>
  * <tr><td>{@link SecureMemberFactory}</td><td>the node extension creates the connection handlers</td></tr>

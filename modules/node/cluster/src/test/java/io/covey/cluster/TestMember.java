@@ -114,7 +114,7 @@ public final class TestMember implements ClusterListener, AutoCloseable {
                     name,
                     new ClusterSettings.Address("127.0.0.1", ports[0][i], ports[1][i]),
                     new ClusterSettings.Members(members, expected, 0),
-                    new ClusterSettings.Buckets(PARTITIONS, backups, backups, BucketLimits.DEFAULT),
+                    new ClusterSettings.Buckets(PARTITIONS, backups, false, BucketLimits.DEFAULT),
                     timing));
         }
         return settings;
@@ -230,6 +230,13 @@ public final class TestMember implements ClusterListener, AutoCloseable {
      */
     public TestMember(ClusterSettings settings, ClusterStorage storage, Runnable closeDisk) {
         this(settings, storage, closeDisk, () -> true);
+    }
+
+    /** Starts a member with a disk that, like a real node, gets its lease only after it has compared its replicas. */
+    public static TestMember leasedOnceCompared(ClusterSettings settings, ClusterStorage storage, Runnable closeDisk) {
+        TestMember member = new TestMember(settings, storage, closeDisk, () -> false);
+        member.lease = member.formed::isDone;
+        return member;
     }
 
     /** A member whose node holds no lease until it is given one. */

@@ -87,11 +87,11 @@ public final class ClusterKeys {
             .knownAs("cluster.dns.name", "cluster/discovery/dns/service", "")
             .list("");
 
-    public static final Key<Integer> BACKUP_COUNT = KEYS.define("cluster.backup-count")
+    public static final Key<String> BACKUP_COUNT = KEYS.define("cluster.backup-count")
             .describe(
-                    "number of backup replicas of each partition; the replication factor is this number plus" + " one")
+                    "number of backup replicas of each partition; the replication factor is this number plus one; auto: 2 for a new cluster, and an existing cluster keeps its number")
             .knownAs("durable_storage.messages.replication_factor", "cluster/replication/replica-count", "")
-            .integer(1, 0, 6);
+            .choice("auto", List.of("auto", "0", "1", "2", "3", "4", "5", "6"));
 
     public static final Key<String> ZONE = KEYS.define("cluster.zone")
             .describe("failure domain of this node, such as an availability zone or a rack; the replicas of a"
@@ -100,7 +100,7 @@ public final class ClusterKeys {
 
     public static final Key<Integer> MINIMUM_MEMBERS = KEYS.define("cluster.minimum-members")
             .describe("quorum: the number of nodes that must be connected to serve clients; 0: a majority of"
-                    + " cluster.members; required with cluster.dns, and must then be a majority of the nodes")
+                    + " the cluster size; required with cluster.dns, and must then be a majority of the nodes")
             .integer(0, 0, 100);
 
     public static final Key<Integer> INITIAL_MEMBERS = KEYS.define("cluster.initial-members")
@@ -110,7 +110,7 @@ public final class ClusterKeys {
 
     public static final Key<Integer> RECOVERY_MEMBERS = KEYS.define("cluster.recovery-members")
             .describe("after a full cluster outage, the number of nodes that must be back before recovery from"
-                    + " disk starts; 0: all. Data is lost if more than cluster.backup-count nodes are missing")
+                    + " disk starts; 0: all. Data can be lost if more than one node is missing")
             .integer(0, 0, 100);
 
     public static final Key<String> FORMAT_VERSION = KEYS.define("cluster.format-version")

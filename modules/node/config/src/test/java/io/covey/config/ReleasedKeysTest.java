@@ -14,6 +14,7 @@ class ReleasedKeysTest {
             Map.entry("auth.bind-sessions", "true"),
             Map.entry("management.trust-local", "auto"),
             Map.entry("cluster.encryption", "permissive"),
+            Map.entry("cluster.backup-count", "auto"),
             Map.entry("mqtt.connect-timeout", "90"),
             Map.entry("storage.durability", "fsync"),
             Map.entry("mqtt.queue.transient-messages", "0"),

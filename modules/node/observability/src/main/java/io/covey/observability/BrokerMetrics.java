@@ -354,6 +354,11 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         meters.register(Metric.REPLICAS_RECEIVED, count::getAsLong, kind);
     }
 
+    /** Registers the gauge for the batches that this node keeps on disk for other nodes. */
+    public void addTails(LongSupplier bytes) {
+        meters.register(Metric.TAIL_BYTES, bytes::getAsLong);
+    }
+
     /** Registers a gauge for the node's readiness, one for each readiness condition, and the zone risks. */
     public void addHealth(Health health) {
         meters.register(Metric.READY, () -> health.conditions().stream().allMatch(Health.Condition::met) ? 1 : 0);

@@ -766,8 +766,7 @@ public enum Metric {
     PARTITIONS_UNDER_REPLICATED(
             Kind.GAUGE,
             "covey_partitions_under_replicated",
-            "owned partitions with fewer than `cluster.backup-count` confirmed in-sync backups; rechecked"
-                    + " within seconds after a migration",
+            "owned partitions with fewer in-sync backups than `cluster.backup-count`, or than the running nodes can hold if that is less; rechecked within seconds after a migration",
             "Above 0 for long: there are too few members or replication is failing. Publishes to these"
                     + " partitions may not be acknowledged."),
     REPLICAS_RECEIVED(
@@ -778,6 +777,11 @@ public enum Metric {
             "`snapshot` without a node failure: a backup has fallen behind, or a partition changed faster than it"
                     + " could be copied in advance.",
             "kind"),
+    TAIL_BYTES(
+            Kind.GAUGE,
+            "covey_replica_tail_bytes",
+            "disk space of the batches that this node keeps for nodes that are missing or joining; at most the size of its replicas in memory",
+            ""),
     RESTARTS(
             Kind.COUNTER,
             "covey_node_restarts_total",

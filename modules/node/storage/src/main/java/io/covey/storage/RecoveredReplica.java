@@ -1,7 +1,10 @@
 package io.covey.storage;
 
 import io.covey.bucket.Bucket;
+import io.covey.bucket.batch.AppliedBatch;
 import io.covey.bucket.batch.ReplicaVersion;
+import io.covey.bucket.model.BucketVersion;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,6 +17,7 @@ public final class RecoveredReplica {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveredReplica.class);
 
     private final int partition;
+    private final List<AppliedBatch> lastBatches;
     private volatile State state;
     private volatile @Nullable ReplicaVersion undecodable;
 
@@ -29,25 +33,36 @@ public final class RecoveredReplica {
      * @param damage why later batches are missing, or null if none are
      */
     public RecoveredReplica(int partition, @Nullable Bucket bucket, @Nullable String damage) {
-        this(partition, bucket, null, damage, 0);
+        this(partition, bucket, null, damage, 0, List.of());
     }
 
     /**
      * @param encoded the replica if it is not decoded, otherwise null. Its chunks must be in the chunk store
      * @param replayNanos how long it took to apply the log to the bucket
+     * @param lastBatches the batches that have led to its version, as many as are worth keeping
      */
     public RecoveredReplica(
             int partition,
             @Nullable Bucket bucket,
             @Nullable EncodedReplica encoded,
             @Nullable String damage,
-            long replayNanos) {
+            long replayNanos,
+            List<AppliedBatch> lastBatches) {
+        this.lastBatches = lastBatches;
         this.partition = partition;
         this.state = new State(bucket, encoded, damage, replayNanos);
     }
 
     public int partition() {
         return partition;
+    }
+
+    /** Returns the batches after an earlier version, with which another disk catches up, or null if they are not all here. */
+    public @Nullable List<AppliedBatch> batchesAfter(BucketVersion earlier) {
+        List<AppliedBatch> missing = lastBatches.stream()
+                .dropWhile(each -> !each.step().before().equals(earlier))
+                .toList();
+        return missing.isEmpty() ? null : missing;
     }
 
     /** Returns why later batches are missing, or null if none are. */

@@ -12,6 +12,7 @@ import io.covey.local.QueueSpill;
 import io.covey.management.cluster.Drain;
 import io.covey.routing.RouteHashing;
 import io.covey.routing.RouteTableWriter;
+import io.covey.storage.log.DiskJournal;
 import io.covey.wire.MqttListeners;
 import io.covey.wire.channel.ConnectionAcceptor;
 import io.covey.wire.loop.VertxEventLoops;
@@ -43,6 +44,8 @@ final class IncarnationLoop implements Drain {
     private static final long PROBE_POLL_MILLIS = 5;
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
+    private static final Duration SAVE_TIMEOUT = Duration.ofSeconds(1);
+
     private enum Event {
         SERVING,
         RESTART,
@@ -54,6 +57,9 @@ final class IncarnationLoop implements Drain {
 
     private final AtomicReference<RouteTableWriter> keptRoutes = new AtomicReference<>(emptyRoutes());
     private final NodeParts node;
+
+    /** Null without a data directory, and before the first incarnation. */
+    private volatile @Nullable RouteFile routeFile;
 
     IncarnationLoop(NodeParts node) {
         this.node = node;
@@ -126,6 +132,7 @@ final class IncarnationLoop implements Drain {
     }
 
     private Node attach(long incarnation, Authenticator authenticator, VertxEventLoops loops) {
+        loadRoutes();
         Node current = newIncarnation(incarnation, authenticator, loops.loops());
         current.setHosts(loops.hosts());
         current.accountTo(node.load.account());
@@ -143,6 +150,18 @@ final class IncarnationLoop implements Drain {
         node.health.markJoining();
         node.backend.attach(current);
         return current;
+    }
+
+    private void loadRoutes() {
+        DiskJournal journal = node.backend.journal();
+        if (routeFile == null && journal != null) {
+            RouteFile file = new RouteFile(journal.disk(), journal::isFull);
+            RouteTableWriter saved = file.load();
+            if (saved != null) {
+                keptRoutes.set(saved);
+            }
+            routeFile = file;
+        }
     }
 
     private QueueSpace queueSpace() {
@@ -175,7 +194,7 @@ final class IncarnationLoop implements Drain {
                 ? 0
                 : Math.max(
                         node.settings.node().membership().minimumMembers(),
-                        cluster.buckets().backupCount() + 1);
+                        cluster.buckets().backupsRequired() + 1);
         if (node.gracefulLeave.drain(
                 current, listeners, nodesMin, node.bridges()::suspend)) { // another node takes over the bridges
             node.health.listening(false);
@@ -219,6 +238,14 @@ final class IncarnationLoop implements Drain {
                     @Override
                     public void keepRoutes(RouteTableWriter routes) {
                         keptRoutes.set(routes);
+                    }
+
+                    @Override
+                    public void offerRoutes(RouteTableWriter routes) {
+                        RouteFile file = routeFile;
+                        if (file != null) {
+                            file.offer(routes);
+                        }
                     }
 
                     @Override
@@ -286,6 +313,10 @@ final class IncarnationLoop implements Drain {
                 }
             }
             stop(incarnation);
+            RouteFile file = routeFile;
+            if (file != null) {
+                file.save(keptRoutes.get(), SAVE_TIMEOUT);
+            }
         }
         if (listeners != null) {
             node.management.setListeners(null);

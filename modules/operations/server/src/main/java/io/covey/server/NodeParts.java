@@ -113,7 +113,7 @@ final class NodeParts {
                 gate,
                 LimitReader.spills(settings.configuration()) ? ChunkStore.descriptorsMax(settings.partitions()) : 0);
         this.running =
-                new RunningNode(settings.node().membership().minimumMembers(), load::setObserver, this::clusterMillis);
+                new RunningNode(settings.node().membership().initialQuorum(), load::setObserver, this::clusterMillis);
         this.limits = new ActiveLimits(settings, gate, load, running);
         metrics.lookUpLimitsIn(limits::value);
         this.passwords = AuthCacheSync.passwords(settings.cluster());

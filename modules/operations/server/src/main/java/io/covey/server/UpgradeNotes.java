@@ -114,6 +114,9 @@ public final class UpgradeNotes {
                             && configuration.isSet(ClusterKeys.SECRET),
                     "cluster.encryption now defaults to permissive, so upgraded nodes encrypt their traffic, which costs CPU time; cluster.encryption=disabled keeps plaintext"),
             new Note(
+                    configuration -> configuration.get(ClusterKeys.BACKUP_COUNT).equals("2"),
+                    "a write now needs only two of three replicas, so after a loss of quorum, five nodes may wait for a fourth; if any three must be able to resume, stop all nodes and set cluster.backup-count=3"),
+            new Note(
                     configuration -> ofAnyListener(configuration, ListenerKeys.CLIENT_CA_FILE),
                     "a listener with client-ca-file now rejects every certificate that `openssl verify -purpose sslclient` rejects; test a device's certificate that way, and put all partitions of a CRL into crl-file"),
             new Note(

@@ -24,6 +24,7 @@ class UpgradeNotesTest {
 storage.sync-interval=10s | storage.durability=os | storage.durability now
 storage.max-size=1GiB | mqtt.memory-overflow=drop-longest-absent | mqtt.memory-overflow now
 mqtt.queue.bytes=1MiB | mqtt.queue.overflow=drop-newest | mqtt.queue.overflow now
+cluster.backup-count=2 | cluster.backup-count=3 | two of three replicas
 access.rules=allow all | access.denied-delivery=drop | keep the queued messages
 validations.v.topics=a | validations.v.mqtt3-action=drop | invalid MQTT 3 messages
 mqtt.queue.transient-messages=100 | mqtt.queue.overflow=drop-newest | is now disconnected

@@ -14,6 +14,7 @@ import io.covey.testkit.client.SimulatedFleet;
 import io.covey.testkit.client.SimulatedJobs;
 import io.covey.testkit.client.SimulatedReceipts;
 import io.covey.testkit.client.SimulatedTenants;
+import io.covey.testkit.cluster.EventPair;
 import io.covey.testkit.cluster.FaultInjector;
 import io.covey.testkit.cluster.SimulatedGrid;
 import io.covey.testkit.cluster.SimulatedHosts;
@@ -75,6 +76,7 @@ public final class ClusterSimulation {
     private final ClusterShape shape;
     private final long seed;
     private final Tampering tampering;
+    private final @Nullable EventPair pair;
     private final EventQueue events;
     private final Scenario scenario;
     private final WorkerScenario workers;
@@ -97,12 +99,28 @@ public final class ClusterSimulation {
     }
 
     ClusterSimulation(ClusterShape shape, long seed, Tampering tampering) {
+        this(shape, seed, tampering, null);
+    }
+
+    /** Creates a run whose only faults are a pair of events. All its hosts have the newest release. */
+    public ClusterSimulation(long seed, EventPair pair) {
+        this(ClusterShape.SMALL, seed, Tampering.NONE, pair);
+    }
+
+    private ClusterSimulation(ClusterShape shape, long seed, Tampering tampering, @Nullable EventPair pair) {
+        this.pair = pair;
         SpillScenario spill = tampering == Tampering.NONE || tampering.concernsDisks() ? SpillScenario.of(seed) : null;
         this.shape = shape;
         this.seed = seed;
         this.tampering = tampering;
         events = new EventQueue(new SplittableRandom(seed));
         Scenario drawn = shape.resize(Scenario.draw(events, spill), seed);
+        if (pair != null) {
+            drawn = drawn.forPair(pair.operation() == EventPair.Operation.JOIN);
+        } else if (tampering == Tampering.NONE
+                && SimulatedReleases.initialFormat(seed, tampering) == FormatVersion.NEWEST) {
+            drawn = drawn.withDefaultReplicas(seed);
+        }
         scenario = tampering == Tampering.NONE ? drawn.withSmallAudiences(seed) : drawn;
         workers = tampering == Tampering.NONE ? WorkerScenario.of(seed) : WorkerScenario.NONE;
         SimulatedNetwork network = new SimulatedNetwork(events, scenario.hosts(), 0.02, 0.02);
@@ -200,7 +218,7 @@ public final class ClusterSimulation {
             throw new AssertionError(
                     "seed " + seed + " (" + tampering + ", " + scenario + ") at " + events.nowMillis() + " ms: "
                             + e.getMessage() + describeState() + "\nfaults:\n  " + String.join("\n  ", faults)
-                            + (addOn == SimulationAddOn.NONE ? replayCommand() : ""),
+                            + (addOn == SimulationAddOn.NONE && pair == null ? replayCommand() : ""),
                     e);
         }
         return new Report(
@@ -217,13 +235,17 @@ public final class ClusterSimulation {
     }
 
     private void start() {
-        hosts.grid().releases().mix(seed, tampering, this::note);
+        if (pair == null) {
+            hosts.grid().releases().mix(seed, tampering, this::note);
+        }
         feature = addOn == SimulationAddOn.NONE ? chooseFeature() : null;
         if (feature != null) {
             hosts.use(feature);
             feature.start();
         }
-        if (tampering == Tampering.NONE
+        if (pair != null) {
+            disturbances.startPair(pair);
+        } else if (tampering == Tampering.NONE
                 && seed % DEGRADED_EVERY == 0
                 && !hosts.grid().releases().isMixed()) {
             disturbances.addDegradedHost();
@@ -254,7 +276,11 @@ public final class ClusterSimulation {
             disturbances.addPowerCuts(tampering == Tampering.NONE && addOn == SimulationAddOn.NONE && seed % 2 == 1);
         }
         population.start();
-        if (tampering == Tampering.NONE && addOn == SimulationAddOn.NONE && scenario.rejectsPublishes()) {
+        // A queue above its fair share misses client events (ADR 0049), for which their checker has no allowance.
+        if (tampering == Tampering.NONE
+                && addOn == SimulationAddOn.NONE
+                && scenario.rejectsPublishes()
+                && !SimulatedEventReader.isPartOf(seed)) {
             new SimulatedSpace(events, hosts.grid(), scenario, ACTIVE_MICROS - 1).start();
         }
         if (tampering.hasSlowConsumersIn(scenario)) {
@@ -263,7 +289,9 @@ public final class ClusterSimulation {
         if (addOn == SimulationAddOn.NONE && BadNeighbours.arePartOf(seed, tampering, scenario)) {
             neighbours = new BadNeighbours(new SimulatedClient.Environment(events, history, hosts));
         }
-        disturbances.start();
+        if (pair == null) {
+            disturbances.start();
+        }
     }
 
     /** Upgrades a cluster that has settled with mixed releases, and waits until it writes the newest format. */
@@ -280,7 +308,7 @@ public final class ClusterSimulation {
 
     private @Nullable SimulatedFeature chooseFeature() {
         SimulatedClient.Environment world = new SimulatedClient.Environment(events, history, hosts);
-        if (SimulatedBacklog.isPartOf(seed, tampering)) {
+        if (SimulatedBacklog.isPartOf(seed, scenario, tampering)) {
             return new SimulatedBacklog(world, tampering);
         }
         if (SimulatedJobs.arePartOf(seed, tampering)) {

@@ -31,6 +31,11 @@ public final class ReplicaPosition {
         this.version = version;
     }
 
+    /** Returns a position that knows no sender, and therefore cannot {@link #relate} batches. */
+    public static ReplicaPosition at(ReplicaVersion version) {
+        return new ReplicaPosition(version);
+    }
+
     public static ReplicaPosition of(ReplicaVersion version, BatchRetryCache cache) {
         ReplicaPosition position = new ReplicaPosition(version);
         cache.senders().forEach((sender, last) -> position.senders.put(sender, new Last(last.sequence(), last.step())));

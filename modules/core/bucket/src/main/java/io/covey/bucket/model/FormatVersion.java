@@ -36,6 +36,9 @@ public final class FormatVersion {
     /** The active log segment may end with padding. Earlier releases would report it as corruption. */
     public static final int PADDED_LOG = 15;
 
+    /** From this version, a write needs only a majority of the replicas. Before, a recovery relies on all of them. */
+    public static final int MAJORITY_WRITES = 15;
+
     /** An owner can tell a sender that a batch needs no sync. */
     public static final int OPTIONAL_SYNCS = 15;
 

@@ -167,7 +167,7 @@ public final class ExclusionMonitor {
             targets.computeIfAbsent(member.getUuid(), id -> new Target(member, new EnumMap<>(Route.class)));
             entries.add(new MemberList.Entry(member.getUuid(), MemberNames.of(member), !member.isLiteMember()));
         }
-        int size = memberVitals.clusterSize();
+        int size = memberVitals.clusterSize(settings.members().expected());
         return new MemberList(
                 self.getUuid(),
                 entries,

@@ -9,6 +9,7 @@ import io.covey.exclusion.Degradation;
 import io.covey.exclusion.MemberList;
 import io.covey.exclusion.Vitals;
 import io.covey.exclusion.Vitals.Flag;
+import io.covey.storage.RecoveredReplica;
 import java.util.BitSet;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -45,8 +46,10 @@ public final class MemberVitals {
         this.recovery = recovery;
     }
 
-    int clusterSize() {
-        return Math.max(membership.agreedNodes(), membership.nodeIds().size());
+    /** Returns the cluster size. A node that cannot read the cluster map assumes the configured one. */
+    int clusterSize(int configured) {
+        int agreed = membership.agreedNodes();
+        return Math.max(agreed > 0 ? agreed : configured, membership.nodeIds().size());
     }
 
     /** Adds the member's state to the vitals of its process. */
@@ -68,6 +71,9 @@ public final class MemberVitals {
         if (leased && !member.getCluster().getLocalMember().isLiteMember()) {
             flags.add(Flag.VOTER);
         }
+        if (host.isFormed()) {
+            flags.add(Flag.FORMED);
+        }
         if (recovery.lost() > 0 || host.spill().lacksSource()) {
             flags.add(Flag.LACKS_DATA);
         }
@@ -88,6 +94,10 @@ public final class MemberVitals {
                         || !host.isReplica(buckets.member(), each.getKey()));
         BitSet complete = new BitSet();
         completeAtMillis.keySet().forEach(complete::set);
+        // A starting node restores these if no member has them.
+        host.storage().copies().stream()
+                .filter(RecoveredReplica::isIntact)
+                .forEach(copy -> complete.set(copy.partition()));
         return complete;
     }
 

@@ -7,6 +7,8 @@ import io.covey.cluster.MemberAttributes;
 import io.covey.cluster.MemberNames;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +23,9 @@ public record ClusterWideSettings(Map<String, String> values) {
     public static ClusterWideSettings of(ClusterSettings settings) {
         Map<String, String> values = new LinkedHashMap<>();
         values.put("cluster.lease", Integer.toString(settings.timing().leaseMillis()));
-        values.put("cluster.backup-count", Integer.toString(settings.buckets().backupCount()));
+        if (!settings.buckets().isAutomatic()) { // otherwise the count may change after the join
+            values.put(BackupCount.KEY, Integer.toString(settings.buckets().backupCount()));
+        }
         values.put("cluster.partitions", Integer.toString(settings.buckets().partitionCount()));
         values.put("cluster.event-bus.certificate-file", settings.tls() == null ? "missing" : "set");
         values.put("node.drill", Boolean.toString(settings.isDrill()));
@@ -33,16 +37,25 @@ public record ClusterWideSettings(Map<String, String> values) {
      *
      * @throws IllegalStateException with a one-line message if they differ
      */
-    public void check(HazelcastInstance hazelcast) {
-        for (Member member : hazelcast.getCluster().getMembers()) {
+    public static void check(ClusterSettings settings, HazelcastInstance hazelcast) {
+        Set<Member> members = hazelcast.getCluster().getMembers();
+        for (Member member : members) {
             if (member.localMember()) {
-                return;
+                break;
             }
-            String difference = difference(member.getAttribute(MemberAttributes.COMMON));
-            if (difference != null) {
-                throw new IllegalStateException(
-                        difference + " on node " + MemberNames.of(member) + "; it must be the same on every node");
-            }
+            requireNone(of(settings).difference(member.getAttribute(MemberAttributes.COMMON)), member);
+        }
+        int own = settings.buckets().backupCount();
+        int running = BackupCount.ofOldest(hazelcast);
+        requireNone(
+                own == running ? null : BackupCount.KEY + " is " + own + " here and " + running,
+                members.iterator().next());
+    }
+
+    private static void requireNone(@Nullable String difference, Member member) {
+        if (difference != null) {
+            throw new IllegalStateException(
+                    difference + " on node " + MemberNames.of(member) + "; it must be the same on every node");
         }
     }
 
@@ -52,17 +65,24 @@ public record ClusterWideSettings(Map<String, String> values) {
      */
     @Nullable
     String difference(@Nullable String theirs) {
-        if (theirs == null) {
-            return null;
-        }
-        for (String entry : theirs.split(",", -1)) {
-            String[] pair = entry.split("=", 2);
-            String mine = values.get(pair[0]);
-            if (pair.length == 2 && mine != null && !mine.equals(pair[1])) {
-                return pair[0] + " is " + mine + " here and " + pair[1];
+        for (Map.Entry<String, String> entry : decode(theirs).entrySet()) {
+            String mine = values.get(entry.getKey());
+            if (mine != null && !mine.equals(entry.getValue())) {
+                return entry.getKey() + " is " + mine + " here and " + entry.getValue();
             }
         }
         return null;
+    }
+
+    static Map<String, String> decode(@Nullable String attribute) {
+        Map<String, String> decoded = new LinkedHashMap<>();
+        for (String entry : Objects.requireNonNullElse(attribute, "").split(",", -1)) {
+            String[] pair = entry.split("=", 2);
+            if (pair.length == 2) {
+                decoded.put(pair[0], pair[1]);
+            }
+        }
+        return decoded;
     }
 
     /** Encodes the settings as the value of the member attribute. */

@@ -35,7 +35,7 @@ final class MigrationBroadcast {
     MigrationBroadcast(HazelcastInstance hazelcast, PartitionHost host) {
         this.hazelcast = hazelcast;
         this.pace = new MigrationThrottle(
-                () -> host.areAllReplicasPresent(hazelcast),
+                () -> host.areAllWritable(hazelcast),
                 (partition, destination, index) ->
                         host.replicas().prepare(GridMember.of(hazelcast), partition, destination, index));
         GridMember.of(hazelcast).setMigrationListener(pace);

@@ -20,9 +20,11 @@ import io.covey.cluster.link.EventBusNodeLink;
 import io.covey.cluster.link.EventBusProbes;
 import io.covey.cluster.link.FrameTunnel;
 import io.covey.cluster.link.TransportSecurity;
+import io.covey.cluster.membership.BackupCount;
 import io.covey.cluster.membership.ClusterWideSettings;
 import io.covey.cluster.membership.HazelcastMembership;
 import io.covey.cluster.membership.MemberAddresses;
+import io.covey.cluster.placement.OwnerBalancer;
 import io.covey.cluster.placement.ZonePolicy;
 import io.covey.cluster.recovery.Formation;
 import io.covey.cluster.recovery.LostPartitionRecovery;
@@ -147,22 +149,24 @@ public final class ClusterNode {
     private boolean begun;
 
     private ClusterNode(
-            ClusterSettings settings,
+            ClusterSettings configured,
             int eventLoops,
             long incarnation,
             ClusterStorage storage,
             BucketMemoryTracker load,
             HaltSwitch haltSwitch) {
-        this.settings = settings;
-        this.security = new TransportSecurity(settings);
-        host = new PartitionHost(settings, incarnation, load, haltSwitch, storage);
-        warnIfUnauthenticated(settings);
-        awaitNames();
-        hazelcast = join(HazelcastConfiguration.of(settings, eventLoops, incarnation, nodeId, host));
+        ClusterSettings own = BackupCount.beforeJoin(configured, storage);
+        this.security = new TransportSecurity(own);
+        host = new PartitionHost(own, incarnation, load, haltSwitch, storage);
+        warnIfUnauthenticated(own);
+        awaitNames(own);
+        hazelcast = join(own, HazelcastConfiguration.of(own, eventLoops, incarnation, nodeId, host));
+        settings = BackupCount.afterJoin(own, hazelcast, storage);
+        host.setReplication(settings.buckets());
         host.joined(hazelcast);
         GridMember.of(hazelcast)
-                .setPlacementPolicy(
-                        new ZonePolicy(settings.buckets().backupCount(), host.chunkExchange()::balancedTable));
+                .setPlacementPolicy(new ZonePolicy(
+                        settings.buckets().backupCount(), host.chunkExchange()::balancedTable, host::isFormed));
         buckets = new HazelcastBuckets(
                 hazelcast,
                 settings.buckets().partitionCount(),
@@ -193,7 +197,7 @@ public final class ClusterNode {
         host.chunkExchange().use(layout);
         stopSafety = new StopSafety(
                 hazelcast, host, layout, replicas, () -> exclusion().stopBlocker());
-        stopSafetyWatch = new PeriodicTask("covey-stop-safety", REPLICA_POLL_MILLIS, unlessExcluded(stopSafety::poll));
+        stopSafetyWatch = new PeriodicTask("covey-stop-safety", REPLICA_POLL_MILLIS, unlessExcluded(this::pollLayout));
         promotion = new DataMemberPromotion(
                 hazelcast, () -> host.mayOwn(hazelcast) || recovery.hasNewerReplicas(), formation::renew);
         drain = new PartitionDrain(hazelcast, nodeId, replicas, promotion, host);
@@ -245,7 +249,7 @@ public final class ClusterNode {
                 new ClusterNode(settings, options.getEventLoopPoolSize(), incarnation, storage, load, haltSwitch);
         try {
             node.exclusion.start();
-            ClusterWideSettings.of(settings).check(node.hazelcast);
+            ClusterWideSettings.check(node.settings, node.hazelcast);
             node.host.format().check(node.hazelcast.getCluster().getMembers());
             node.promotion.runIfNotFormed(node.formation::checkDirectory);
             node.startVertx(options, extras);
@@ -278,6 +282,13 @@ public final class ClusterNode {
                         : "remove cluster.secret-required=false once every node has the secret");
     }
 
+    private void pollLayout() throws InterruptedException {
+        stopSafety.poll();
+        if (stopSafety.temporaryBlocker().isEmpty()) {
+            OwnerBalancer.moveOne(GridMember.of(hazelcast), settings.buckets());
+        }
+    }
+
     /** Suspends a task whose requests would pile up behind a hung disk. */
     private PeriodicTask.Task unlessExcluded(PeriodicTask.Task task) {
         return () -> {
@@ -287,7 +298,7 @@ public final class ClusterNode {
         };
     }
 
-    private void awaitNames() {
+    private static void awaitNames(ClusterSettings settings) {
         new MemberAddresses(
                         com.hazelcast.logging.Logger.getLogger("io.covey.cluster.MemberAddresses"),
                         settings.members().addresses(),
@@ -296,7 +307,7 @@ public final class ClusterNode {
                 .await(settings.formationQuorum(), NAMES_SECONDS_MAX);
     }
 
-    private HazelcastInstance join(Config config) {
+    private HazelcastInstance join(ClusterSettings settings, Config config) {
         try {
             return SecureMemberFactory.start(
                     config, security.secret(), security.memberEncryption(), refusedMembers, host.format()::admit);
@@ -433,7 +444,7 @@ public final class ClusterNode {
         promotion.deferWhile(() -> !hasRoutes.getAsBoolean()
                 && !recovery.hasNewerReplicas()
                 && recovery.lost() == 0
-                && host.areAllReplicasPresent(hazelcast));
+                && host.areAllWritable(hazelcast));
     }
 
     /**
@@ -611,6 +622,11 @@ public final class ClusterNode {
         return host.replicas().received(kind);
     }
 
+    /** Returns the size of the tails that this member keeps on disk for other nodes. Thread-safe. */
+    public long tailBytes() {
+        return host.replicas().tailBytes();
+    }
+
     /** Returns the cluster's zones and what the loss of each would cost. Thread-safe. */
     public ZoneStatus zones() {
         return membership.zones();
@@ -740,7 +756,7 @@ public final class ClusterNode {
 
     private void merged() {
         try {
-            ClusterWideSettings.of(settings).check(hazelcast);
+            ClusterWideSettings.check(settings, hazelcast);
             host.format().check(hazelcast.getCluster().getMembers());
         } catch (IllegalStateException different) {
             notifyListener(attached -> attached.ended(String.valueOf(different.getMessage())));

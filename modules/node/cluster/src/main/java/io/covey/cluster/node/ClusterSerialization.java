@@ -28,7 +28,7 @@ final class ClusterSerialization implements DataSerializableFactory {
             case TypeIds.FORMATION_BACKUP -> new FormationProcessor.Backup();
             case TypeIds.RESTORE_PROCESSOR, TypeIds.KEPT_PROCESSOR, TypeIds.CHUNKS_PROCESSOR ->
                 new EnsureReplicaProcessor(typeId);
-            case TypeIds.ACTIVATE_PROCESSOR -> new ActivateReplicaProcessor();
+            case TypeIds.ACTIVATE_PROCESSOR, TypeIds.CATCH_UP_PROCESSOR -> new ActivateReplicaProcessor(typeId);
             case TypeIds.SYNC_OPERATION -> new SyncOperation();
             case TypeIds.MEMBER_BATCHES, TypeIds.MEMBER_BATCHES_WITH_LARGE_ANSWER -> new OwnerBatchOperation(typeId);
             case TypeIds.MEMBER_BACKUPS -> new BackupBatchOperation();

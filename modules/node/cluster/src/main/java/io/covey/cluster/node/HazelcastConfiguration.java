@@ -19,6 +19,7 @@ import io.covey.cluster.MemberAttributes;
 import io.covey.cluster.MemberNames;
 import io.covey.cluster.TypeIds;
 import io.covey.cluster.link.FrameTunnel;
+import io.covey.cluster.membership.BackupCount;
 import io.covey.cluster.membership.ClusterWideSettings;
 import io.covey.cluster.membership.MemberAddresses;
 import io.covey.cluster.membership.RemovedNodes;
@@ -223,6 +224,12 @@ public final class HazelcastConfiguration {
         config.getMemberAttributeConfig()
                 .setAttribute(MemberAttributes.NODE_ID, nodeId)
                 .setAttribute(MemberAttributes.EXCLUSION, "true")
+                .setAttribute(
+                        BackupCount.ATTRIBUTE,
+                        Integer.toString(settings.buckets().backupCount()))
+                .setAttribute(
+                        MemberAttributes.MINIMUM,
+                        Integer.toString(settings.members().minimum()))
                 .setAttribute(MemberAttributes.PARTITION_THREADS, Integer.toString(partitionThreads))
                 .setAttribute(
                         MemberAttributes.SPILL,

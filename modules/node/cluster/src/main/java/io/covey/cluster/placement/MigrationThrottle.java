@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The destination uses that pause to copy the bucket, so that the migration itself is short (ADR 0026).
  *
- * <p>There is no pause while any partition lacks a replica, after a member failure or between the two steps of a
+ * <p>There is no pause while any partition has too few replicas, after a member failure or between the two steps of a
  * migration, because that partition is unavailable until it is repaired. For the same reason, lost replicas are rebuilt
  * concurrently, and all other migrations run one at a time. Runs on Hazelcast's threads; the pausing thread is the one
  * that coordinates migrations and backup promotion.
@@ -50,7 +50,7 @@ public final class MigrationThrottle implements ReplicaMigrationListener {
         CompletableFuture<?> start(int partition, Address destination, int replicaIndex);
     }
 
-    /** @param areAllServed whether every partition has all its replicas; must be thread-safe */
+    /** @param areAllServed whether every partition has enough replicas for a write; must be thread-safe */
     public MigrationThrottle(BooleanSupplier areAllServed, Preparation preparation) {
         this.areAllServed = areAllServed;
         this.preparation = preparation;

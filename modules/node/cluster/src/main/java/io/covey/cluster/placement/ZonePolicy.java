@@ -5,7 +5,9 @@ import io.covey.control.ZonePlacement;
 import io.covey.grid.PlacementPolicy;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +28,10 @@ public final class ZonePolicy implements PlacementPolicy {
     private final ReplicaAffinity affinity;
     private final Supplier<BalancedTable> balanced;
 
-    public ZonePolicy(int backupCount, Supplier<BalancedTable> balanced) {
+    private final BooleanSupplier isFormed;
+
+    public ZonePolicy(int backupCount, Supplier<BalancedTable> balanced, BooleanSupplier isFormed) {
+        this.isFormed = isFormed;
         this.balanced = balanced;
         this.replicas = backupCount + 1;
         this.affinity = new ReplicaAffinity(backupCount);
@@ -44,6 +49,15 @@ public final class ZonePolicy implements PlacementPolicy {
 
     @Override
     public @Nullable List<List<UUID>> place(List<Member> members, List<List<UUID>> current) {
+        if (members.size() <= replicas && isAnyReturning(members, current)) {
+            // The node serves as a backup without decoding its replicas. The OwnerBalancer moves owners afterwards.
+            List<UUID> all = members.stream().map(Member::getUuid).toList();
+            return current.stream()
+                    .map(holders -> Stream.concat(holders.stream().filter(all::contains), all.stream())
+                            .distinct()
+                            .toList())
+                    .toList();
+        }
         List<List<UUID>> restored = balanced.get().restore(members);
         if (restored != null) {
             return restored;
@@ -54,6 +68,14 @@ public final class ZonePolicy implements PlacementPolicy {
                 .toList();
         boolean placed = nodes.size() > SMALL_CLUSTER_MAX || ZonePlacement.isConstrained(nodes);
         return placed ? ZonePlacement.place(nodes, current, replicas) : null;
+    }
+
+    /** Returns whether a running cluster has yet to give a member a partition that it has on disk. */
+    private boolean isAnyReturning(List<Member> members, List<List<UUID>> current) {
+        return isFormed.getAsBoolean()
+                && members.stream()
+                        .anyMatch(member -> ReplicaAffinity.onDisk(member).stream()
+                                .anyMatch(partition -> !current.get(partition).contains(member.getUuid())));
     }
 
     @Override

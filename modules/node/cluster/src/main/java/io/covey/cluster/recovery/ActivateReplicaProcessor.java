@@ -4,6 +4,7 @@ import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
 import io.covey.bucket.Bucket;
+import io.covey.bucket.batch.AppliedBatch;
 import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.cluster.BucketHolder;
 import io.covey.cluster.ReplicaDivergedException;
@@ -11,29 +12,41 @@ import io.covey.cluster.TypeIds;
 import io.covey.cluster.replication.BucketProcessor;
 import io.covey.cluster.replication.BucketSerializer;
 import io.covey.cluster.replication.PartitionHost;
+import io.covey.protocol.ByteReader;
+import io.covey.protocol.ByteWriter;
+import io.covey.protocol.ListCodec;
+import io.covey.storage.format.PayloadPool;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * After a full restart, makes the owner and the backups of a partition use the replicas on their own disks, if those
- * all equal the chosen one. Nothing is encoded or copied.
+ * After a full restart, makes the owner and the backups of a partition use the replicas on their own disks. One that is
+ * behind the chosen replica applies the batches that it lacks. No bucket is encoded or copied.
  */
 public final class ActivateReplicaProcessor extends BucketProcessor<Boolean> {
+    private static final int CAPACITY = 4 << 10;
+
     private int partition;
     private @Nullable ReplicaVersion version;
     private boolean forBackup;
     private transient boolean active;
 
+    private List<AppliedBatch> missing;
+
     /** For deserialization. */
-    public ActivateReplicaProcessor() {
-        this(0, null, false);
+    public ActivateReplicaProcessor(int classId) {
+        super(classId);
+        this.missing = List.of();
     }
 
-    ActivateReplicaProcessor(int partition, @Nullable ReplicaVersion version, boolean forBackup) {
-        super(TypeIds.ACTIVATE_PROCESSOR);
+    /** @param missing the batches that lead to the version, from the oldest replica on */
+    ActivateReplicaProcessor(int partition, ReplicaVersion version, List<AppliedBatch> missing, boolean forBackup) {
+        super(missing.isEmpty() ? TypeIds.ACTIVATE_PROCESSOR : TypeIds.CATCH_UP_PROCESSOR);
         this.partition = partition;
         this.version = version;
+        this.missing = missing;
         this.forBackup = forBackup;
     }
 
@@ -54,18 +67,30 @@ public final class ActivateReplicaProcessor extends BucketProcessor<Boolean> {
         if (present != null && present.version().compareTo(wanted.version()) >= 0) {
             return true;
         }
+        int first = missing.size();
         Bucket recovered = host.storage().activate(partition, wanted);
-        if (recovered != null && holder == null) {
-            entry.setValue(new BucketHolder(recovered));
-        } else if (recovered != null) {
-            requireInjected(holder).replace(recovered);
+        while (recovered == null && first > 0) {
+            recovered = host.storage()
+                    .activate(
+                            partition,
+                            ReplicaVersion.before(missing.get(--first).step()));
         }
-        return recovered != null;
+        if (recovered == null) {
+            return false;
+        }
+        BucketHolder own = new BucketHolder(recovered);
+        boolean isWritten = host.catchUp(partition, own, missing.subList(first, missing.size()));
+        if (holder == null) {
+            entry.setValue(own);
+        } else {
+            holder.replace(own);
+        }
+        return isWritten && wanted.equals(own.version());
     }
 
     @Override
     public @Nullable EntryProcessor<Integer, BucketHolder, Boolean> getBackupProcessor() {
-        return active ? new ActivateReplicaProcessor(partition, version, true) : null;
+        return active ? new ActivateReplicaProcessor(partition, requireInjected(version), missing, true) : null;
     }
 
     @Override
@@ -75,6 +100,11 @@ public final class ActivateReplicaProcessor extends BucketProcessor<Boolean> {
         out.writeBoolean(forBackup);
         BucketSerializer.writeVersion(wanted.version(), out);
         out.writeLong(wanted.owner());
+        if (getClassId() == TypeIds.CATCH_UP_PROCESSOR) {
+            ByteWriter bytes = new ByteWriter(CAPACITY);
+            ListCodec.write(missing, (to, batch) -> batch.write(to), bytes);
+            out.writeByteArray(bytes.toByteArray());
+        }
     }
 
     @Override
@@ -82,5 +112,10 @@ public final class ActivateReplicaProcessor extends BucketProcessor<Boolean> {
         partition = in.readInt();
         forBackup = in.readBoolean();
         version = new ReplicaVersion(BucketSerializer.readVersion(in), in.readLong());
+        if (getClassId() == TypeIds.CATCH_UP_PROCESSOR) {
+            missing = ListCodec.read(
+                    new ByteReader(requireInjected(in.readByteArray())).with(PayloadPool.payloadReader()),
+                    AppliedBatch::read);
+        }
     }
 }

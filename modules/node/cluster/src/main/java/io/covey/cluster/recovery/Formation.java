@@ -308,6 +308,7 @@ public final class Formation implements Runnable {
     /** Records the formation on this member's disk, unless the disk belongs to another one. */
     private void adopt(String formation) {
         directory.requireSame(formation);
+        storage.recordBackupCount(settings.buckets().backupCount()); // a formation without it is from Covey 0.5
         storage.recordFormation(formation);
     }
 
@@ -391,7 +392,7 @@ public final class Formation implements Runnable {
             if (isForced()) {
                 bucket = bucket.copyAfterLoss(clusterMillis());
             } else if (local.tryActivate(partition, bucket.replicaVersion())) {
-                LOG.info("recovered a partition from equal disks, without a copy; partition={}", partition);
+                LOG.info("recovered a partition from its disks, without a copy; partition={}", partition);
                 continue;
             }
             if (storage.copy(partition) == null) {

@@ -2,20 +2,24 @@ package io.covey.cluster.recovery;
 
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.IndeterminateOperationStateException;
+import io.covey.bucket.batch.AppliedBatch;
 import io.covey.bucket.batch.ReplicaVersion;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.cluster.ClusterStorage;
 import io.covey.cluster.membership.ReplicaInventory;
 import io.covey.cluster.replication.HazelcastBuckets;
 import io.covey.cluster.replication.PartitionHost;
 import io.covey.grid.GridMember;
+import io.covey.storage.RecoveredReplica;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Saves the copy of a partition after a full restart, where its owner and backups have the chosen replica on their own
- * disks. Confined to the thread of {@link Formation}; methods block.
+ * Saves the copy of a partition after a full restart, where its owner and backups have the chosen replica, or one
+ * that lacks only its last batches, on their own disks. Confined to the thread of {@link Formation}; methods block.
  */
 final class LocalRecovery {
     /** Partitions without buckets migrate in milliseconds, but Hazelcast starts only after a delay. */
@@ -61,20 +65,32 @@ final class LocalRecovery {
         return holders.size();
     }
 
-    /** Returns whether the owner and the backups now have this version. If not, the caller must send a copy. */
+    /** Returns whether the owner and the backups now have this member's version. If not, the caller must send a copy. */
     boolean tryActivate(int partition, ReplicaVersion version) {
+        RecoveredReplica own = host.storage().copies().get(partition);
+        List<AppliedBatch> missing = List.of();
         // A backup cannot decline without a timeout, so the inventories are checked first.
-        ReplicaInventory.Copy wanted = new ReplicaInventory.Copy(ReplicaInventory.Copy.SOUND, version.version());
-        for (int index = 0; index <= host.backupCount(); index++) {
-            Member holder = here.replica(partition, index);
-            ReplicaInventory disk = holder == null ? null : inventories.of(holder);
-            if (disk == null || disk.left() || !disk.copies().get(partition).equals(wanted)) {
+        for (Member holder : host.chunkExchange().replicas(here, partition)) {
+            ReplicaInventory disk = inventories.of(holder);
+            ReplicaInventory.Copy copy =
+                    disk == null || disk.left() ? null : disk.copies().get(partition);
+            if (copy == null || copy.state() != ReplicaInventory.Copy.SOUND) {
                 return false;
+            }
+            if (!copy.version().equals(version.version())) {
+                // Until the format version has risen, a member may run Covey 0.5, which cannot catch up.
+                List<AppliedBatch> ofHolder =
+                        host.format().version() > FormatVersion.OLDEST ? own.batchesAfter(copy.version()) : null;
+                if (ofHolder == null) {
+                    return false;
+                }
+                missing = ofHolder.size() > missing.size() ? ofHolder : missing;
             }
         }
         try {
             return buckets.map()
-                    .executeOnKey(buckets.key(partition), new ActivateReplicaProcessor(partition, version, false));
+                    .executeOnKey(
+                            buckets.key(partition), new ActivateReplicaProcessor(partition, version, missing, false));
         } catch (IndeterminateOperationStateException backupDiffers) {
             return false;
         }

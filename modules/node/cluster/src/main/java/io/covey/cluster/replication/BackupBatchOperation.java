@@ -110,7 +110,7 @@ public final class BackupBatchOperation extends MemberOperation {
             if (mayDefer(host, partition, holder, pending, batch, step)
                     && (relation == ReplicaPosition.Relation.CONTAINED
                             || defer(host, partition, pending, batch, step))) {
-                host.replicas().recordInTail(partition, holder, batch.batch(), step);
+                host.replicas().tails().add(partition, holder, batch.forLog(), step);
                 return host.spill().mayConfirm(batch.batch(), step);
             }
         }

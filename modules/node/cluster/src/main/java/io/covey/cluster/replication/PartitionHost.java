@@ -1,13 +1,16 @@
 package io.covey.cluster.replication;
 
+import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
 import io.covey.bucket.ApplyContext;
 import io.covey.bucket.Bucket;
+import io.covey.bucket.batch.AppliedBatch;
 import io.covey.bucket.batch.Batch;
 import io.covey.bucket.batch.BatchOutcome;
 import io.covey.bucket.batch.BatchRejection;
 import io.covey.bucket.batch.ReplicationStep;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.cluster.BucketHolder;
 import io.covey.cluster.ClusterFormat;
 import io.covey.cluster.ClusterSettings;
@@ -29,6 +32,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,8 +62,7 @@ public final class PartitionHost {
 
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.cluster.PartitionHost");
 
-    private final int backupCount;
-    private final int backupsRequired;
+    private volatile ClusterSettings.Buckets replication;
     private final BucketLimits limits;
     private final BucketMemoryTracker load;
     private final HaltSwitch haltSwitch;
@@ -92,10 +95,10 @@ public final class PartitionHost {
             HaltSwitch haltSwitch,
             ClusterStorage storage) {
         this.load = load;
-        this.backupCount = settings.buckets().backupCount();
+        this.replication = settings.buckets();
         this.storage = storage;
         this.format = new ClusterFormat(storage, settings.formatLimit());
-        this.backupsRequired = settings.buckets().backupsRequired();
+
         this.limits = settings.buckets().limits();
         PayloadPeers peers = new PayloadPeers(() -> member);
         this.transfer =
@@ -166,9 +169,18 @@ public final class PartitionHost {
         return aheadMillis;
     }
 
-    /** Returns the configured backup count. */
+    /** Sets the backup count of the cluster that this member has joined. Call it before the member holds a replica. */
+    public void setReplication(ClusterSettings.Buckets joined) {
+        replication = joined;
+    }
+
     public int backupCount() {
-        return backupCount;
+        return replication.backupCount();
+    }
+
+    /** Returns the fewest backups with which an owner accepts a batch. */
+    public int backupsRequired() {
+        return replication.backupsRequired();
     }
 
     public BucketLimits limits() {
@@ -261,7 +273,7 @@ public final class PartitionHost {
         ApplyContext context = new ApplyContext(
                 incarnation,
                 term(hazelcast),
-                replicasPresent(hazelcast, partition),
+                isWritable(hazelcast, partition),
                 present::contain,
                 clock.millis(),
                 load.pressure(batch),
@@ -324,36 +336,58 @@ public final class PartitionHost {
     }
 
     /**
-     * Returns whether the required number of backups is assigned to current members. Hazelcast skips unassigned backups
-     * and reports success.
+     * Returns whether enough backups are assigned to current members for a batch, which goes to all of them
+     * [durable before ack]. After a failure, they may have any index.
+     */
+    private boolean isWritable(HazelcastInstance hazelcast, int partition) {
+        int needed = format.version() < FormatVersion.MAJORITY_WRITES ? backupCount() : backupsRequired();
+        return assignedBackups(here(hazelcast), partition) >= needed;
+    }
+
+    /** Returns whether every partition has an owner, and enough backups for a batch. */
+    public boolean areAllWritable(HazelcastInstance hazelcast) {
+        return IntStream.range(0, partitionCount)
+                .allMatch(
+                        partition -> here(hazelcast).replica(partition, 0) != null && isWritable(hazelcast, partition));
+    }
+
+    private int assignedBackups(GridMember here, int partition) {
+        int assigned = 0;
+        for (int index = backupCount(); index > 0; index--) {
+            assigned += here.replica(partition, index) == null ? 0 : 1;
+        }
+        return assigned;
+    }
+
+    /**
+     * Returns whether an entry processor reaches all assigned backups, and at least the required number. Hazelcast skips
+     * unassigned backups, and may skip those after a gap, and still reports success.
      */
     public boolean replicasPresent(HazelcastInstance hazelcast, int partition) {
-        return replicasPresent(hazelcast, partition, backupsRequired);
+        return replicasPresent(here(hazelcast), partition, backupsRequired());
     }
 
-    /** Returns whether the configured number of backups is assigned to current members. */
+    /** Like {@link #replicasPresent}, but needs as many backups as the members can hold. */
     boolean allReplicasPresent(HazelcastInstance hazelcast, int partition) {
-        return replicasPresent(hazelcast, partition, backupCount);
-    }
-
-    /** Returns whether {@link #allReplicasPresent} holds for every partition. */
-    public boolean areAllReplicasPresent(HazelcastInstance hazelcast) {
-        for (int partition = 0; partition < partitionCount; partition++) {
-            if (!allReplicasPresent(hazelcast, partition)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private boolean replicasPresent(HazelcastInstance hazelcast, int partition, int count) {
         GridMember here = here(hazelcast);
-        for (int index = 1; index <= count; index++) {
-            if (here.replica(partition, index) == null) {
-                return false;
-            }
+        return replicasPresent(
+                here, partition, Math.max(backupsRequired(), Math.min(backupCount(), here.dataMembers() - 1)));
+    }
+
+    private boolean replicasPresent(GridMember here, int partition, int countMin) {
+        int assigned = assignedBackups(here, partition);
+        return assigned >= countMin
+                && IntStream.rangeClosed(1, assigned).allMatch(index -> here.replica(partition, index) != null);
+    }
+
+    /** Returns a number that changes with the members that hold a partition, but not when they trade their roles. */
+    public long holdersStamp(HazelcastInstance hazelcast, int partition) {
+        long stamp = 0;
+        for (int index = backupCount(); index >= 0; index--) {
+            Member holder = here(hazelcast).replica(partition, index);
+            stamp += holder == null ? index + 1 : holder.getUuid().getLeastSignificantBits();
         }
-        return true;
+        return stamp;
     }
 
     /**
@@ -364,17 +398,25 @@ public final class PartitionHost {
         format.adopt(step.format()); // marks the directory before it has a record that an older release cannot read
         BucketJournal journal = storage.journal();
         holder.writeReceived(journal, partition);
-        replicas.recordInTail(partition, holder, batch.batch(), step);
+        EncodedBatch logged = journal.isEnabled() || holder.isLarge() ? batch.forLog() : batch;
+        replicas.tails().add(partition, holder, logged, step);
         if (!journal.isEnabled()) {
             return true;
         }
-        EncodedBatch logged = batch.forLog();
         if (logged.isLarge()) {
             return journal.appendLargeBatch(partition, bucket, step, logged.spliced(null));
         }
         byte[] encoded = logged.encoded();
         return journal.appendBatch(partition, bucket, step, encoded, logged.length())
                 && (logged.length() < LARGE_BATCH_BYTES || journal.flush());
+    }
+
+    /** Applies and logs batches that a replica has missed. Returns whether the log has taken them. Runs on the partition thread. */
+    public boolean catchUp(int partition, BucketHolder holder, List<AppliedBatch> missed) {
+        for (AppliedBatch next : missed) {
+            BackupBatchOperation.holds(this, partition, holder, new EncodedBatch(next.batch()), next.step());
+        }
+        return missed.isEmpty() || flush();
     }
 
     /**
@@ -391,7 +433,7 @@ public final class PartitionHost {
      */
     public boolean isReplica(HazelcastInstance hazelcast, int partition) {
         int replica = here(hazelcast).localReplicaIndex(partition);
-        return replica >= 0 && replica <= backupCount;
+        return replica >= 0 && replica <= backupCount();
     }
 
     /**
@@ -400,7 +442,7 @@ public final class PartitionHost {
      */
     boolean isAssignmentCurrent(HazelcastInstance hazelcast, int partition, int assignmentVersion) {
         return mayOwn(hazelcast)
-                && replicasPresent(hazelcast, partition)
+                && isWritable(hazelcast, partition)
                 && assignmentVersion(hazelcast, partition) == assignmentVersion;
     }
 
@@ -421,6 +463,10 @@ public final class PartitionHost {
     /** Records that the cluster is formed, so that every partition should have a bucket. */
     public void markFormed() {
         formed = true;
+    }
+
+    public boolean isFormed() {
+        return formed;
     }
 
     /** Logs, at most every 30 s, that an owned partition has no bucket. */

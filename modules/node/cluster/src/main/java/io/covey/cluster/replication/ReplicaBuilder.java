@@ -130,7 +130,7 @@ final class ReplicaBuilder {
     }
 
     private @Nullable Job next(GridMember member) {
-        boolean repairing = !host.areAllReplicasPresent(member.original());
+        boolean repairing = !host.areAllWritable(member.original());
         long now = System.nanoTime();
         repairedNanos = repairing ? now : repairedNanos;
         Job backup = null;

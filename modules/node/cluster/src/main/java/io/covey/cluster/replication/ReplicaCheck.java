@@ -9,11 +9,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.IntPredicate;
 
 /**
  * Checks that all partitions are fully replicated, so that any one member may leave. A result is cached until the
- * partition's replica assignment changes. Thread-safe.
+ * partition's holders change. Thread-safe.
  */
 public final class ReplicaCheck {
     private static final long TIMEOUT_MILLIS = 2_000;
@@ -23,8 +24,8 @@ public final class ReplicaCheck {
     private final HazelcastBuckets buckets;
     private final PartitionHost host;
 
-    /** Per partition: the assignment version under which all replicas last confirmed. */
-    private final AtomicIntegerArray confirmedAssignments;
+    /** Per partition: the {@link PartitionHost#holdersStamp} of the replicas that last confirmed. */
+    private final AtomicLongArray confirmedHolders;
 
     /** Per partition: 1 if it has no bucket. */
     private final AtomicIntegerArray missing;
@@ -33,10 +34,10 @@ public final class ReplicaCheck {
         this.hazelcast = buckets.member();
         this.buckets = buckets;
         this.host = host;
-        confirmedAssignments = new AtomicIntegerArray(buckets.partitionCount());
+        confirmedHolders = new AtomicLongArray(buckets.partitionCount());
         missing = new AtomicIntegerArray(buckets.partitionCount());
-        for (int partition = 0; partition < confirmedAssignments.length(); partition++) {
-            confirmedAssignments.set(partition, NEVER);
+        for (int partition = 0; partition < confirmedHolders.length(); partition++) {
+            confirmedHolders.set(partition, NEVER);
         }
     }
 
@@ -48,8 +49,7 @@ public final class ReplicaCheck {
             int behind = poll(partition -> true);
             return behind == 0
                     ? ""
-                    : behind + " of " + confirmedAssignments.length() + " partitions do not have their "
-                            + host.backupCount() + " backups yet";
+                    : behind + " of " + confirmedHolders.length() + " partitions do not have all their backups yet";
         } catch (HazelcastInstanceNotActiveException ended) {
             return "the Hazelcast member has shut down";
         } catch (InterruptedException interrupted) {
@@ -59,20 +59,21 @@ public final class ReplicaCheck {
     }
 
     /**
-     * Checks the owned partitions whose assignment has changed since the last check. Blocks for up to two seconds.
+     * Checks the partitions that this member owns or may own next, if their holders have changed. Blocks for up to two
+     * seconds.
      *
      * @throws InterruptedException when interrupted
      */
     public void checkOwned() throws InterruptedException {
-        poll(buckets::isOwnedHere);
+        poll(partition -> host.isReplica(hazelcast, partition));
     }
 
     /** Returns the number of owned partitions that may be under-replicated. Does not block. */
     public int behindHere() {
         int behind = 0;
-        for (int partition = 0; partition < confirmedAssignments.length(); partition++) {
+        for (int partition = 0; partition < confirmedHolders.length(); partition++) {
             boolean known = missing.get(partition) == 0
-                    && confirmedAssignments.get(partition) == host.assignmentVersion(hazelcast, partition);
+                    && confirmedHolders.get(partition) == host.holdersStamp(hazelcast, partition);
             behind += !known && buckets.isOwnedHere(partition) ? 1 : 0;
         }
         return behind;
@@ -81,25 +82,24 @@ public final class ReplicaCheck {
     /** Returns the number of partitions with a replica on this member. */
     public int heldHere() {
         int held = 0;
-        for (int partition = 0; partition < confirmedAssignments.length(); partition++) {
+        for (int partition = 0; partition < confirmedHolders.length(); partition++) {
             held += host.isReplica(hazelcast, partition) ? 1 : 0;
         }
         return held;
     }
 
-    /** A pending check of a partition, and the assignment version when it started. */
-    private record PendingCheck(int partition, int assignment, CompletionStage<Integer> answer) {}
+    /** A pending check of a partition, and its holders when it started. */
+    private record PendingCheck(int partition, long holders, CompletionStage<Integer> answer) {}
 
     /** Checks the selected partitions and returns how many are under-replicated. */
     private synchronized int poll(IntPredicate which) throws InterruptedException {
         List<PendingCheck> all = new ArrayList<>();
-        for (int partition = 0; partition < confirmedAssignments.length(); partition++) {
-            int assignment = host.assignmentVersion(hazelcast, partition);
-            if (which.test(partition)
-                    && (confirmedAssignments.get(partition) != assignment || missing.get(partition) != 0)) {
+        for (int partition = 0; partition < confirmedHolders.length(); partition++) {
+            long holders = host.holdersStamp(hazelcast, partition);
+            if (which.test(partition) && (confirmedHolders.get(partition) != holders || missing.get(partition) != 0)) {
                 all.add(new PendingCheck(
                         partition,
-                        assignment,
+                        holders,
                         buckets.map().submitToKey(buckets.key(partition), new SyncReplicaProcessor(partition))));
             }
         }
@@ -108,12 +108,12 @@ public final class ReplicaCheck {
         for (PendingCheck asked : all) {
             int answer = answer(asked.answer, limit);
             if (answer != SyncReplicaProcessor.UNASSIGNED
-                    && host.assignmentVersion(hazelcast, asked.partition) == asked.assignment) {
+                    && host.holdersStamp(hazelcast, asked.partition) == asked.holders) {
                 // Waiting does not help a partition without a bucket, so it does not count as behind.
                 // LostPartitionRecovery
                 // reports it.
                 missing.set(asked.partition, answer == SyncReplicaProcessor.MISSING ? 1 : 0);
-                confirmedAssignments.set(asked.partition, asked.assignment);
+                confirmedHolders.set(asked.partition, asked.holders);
             } else {
                 behind++;
             }

@@ -4,18 +4,20 @@ import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastException;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.batch.AppliedBatch;
+import io.covey.bucket.batch.ReplicaPosition;
 import io.covey.bucket.batch.ReplicaVersion;
+import io.covey.bucket.chunk.Chunk;
 import io.covey.cluster.BucketHolder;
 import io.covey.cluster.DaemonThreads;
+import io.covey.cluster.PendingReplica;
 import io.covey.cluster.ReplicaCodec;
-import io.covey.cluster.ReplicaTail;
 import io.covey.cluster.UnloggedReplica;
 import io.covey.grid.GridMember;
 import io.covey.storage.RecoveredReplica;
-import io.covey.storage.format.EncodedSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,6 +26,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,13 +35,14 @@ import org.slf4j.LoggerFactory;
 /**
  * The destination's side of a planned migration: gets a copy of the bucket while the partition keeps serving, so that the
  * migration itself carries only the latest batches (ADR 0026). The copy is this member's backup, or the bucket from its
- * disk, or a snapshot from the owner. If anything fails, the migration carries the whole bucket. Thread-safe.
+ * disk, or a snapshot from the owner. Only a future owner decodes it first. If anything fails, the migration carries the whole bucket.
+ * Thread-safe.
  */
 final class ReplicaPrefetcher {
     private static final long TIMEOUT_SECONDS = 10;
 
     /** A copy outlives the owner's offer, because a migration fails if its tail finds no copy. */
-    private static final long COPY_KEPT_NANOS = 3 * ReplicaTail.OFFER_NANOS;
+    private static final long COPY_KEPT_NANOS = 3 * ReplicaTails.OFFER_NANOS;
 
     /** Tails are fetched until one has at most this many batches, or {@link #ROUNDS_MAX} times. */
     private static final int SHORT_TAIL_BATCHES = 32;
@@ -49,6 +53,7 @@ final class ReplicaPrefetcher {
     private final PartitionHost host;
     private final ReplicaTransfers transfers;
     private final Map<Integer, Copy> copies = new ConcurrentHashMap<>();
+    private volatile int preparing = -1;
     private final ScheduledThreadPoolExecutor thread =
             new ScheduledThreadPoolExecutor(1, task -> DaemonThreads.create(task, "covey-replica-prefetch"));
 
@@ -58,12 +63,28 @@ final class ReplicaPrefetcher {
         BucketHolder complete(ReplicaCodec.Tail tail);
     }
 
-    /** A bucket that is not a replica yet, with the snapshot and the batches that it was built from. */
-    private record Fetched(Bucket bucket, EncodedSnapshot snapshot, List<AppliedBatch> applied) implements Copy {
+    /** A copy that is not a replica yet, and what the log needs to catch up with it. */
+    private record Fetched(PendingReplica replica, UnloggedReplica unlogged, Consumer<List<Chunk>> chunks)
+            implements Copy {
+        ReplicaVersion version() {
+            return replica.position().version();
+        }
+
+        void add(ReplicaCodec.Tail tail) {
+            for (AppliedBatch next : unapplied(tail, version())) {
+                if (!version().precedes(next.step())) {
+                    throw new HazelcastException("a batch of the tail does not follow " + version());
+                }
+                replica.add(next, chunks);
+                unlogged.tail().add(next);
+            }
+            replica.adopt(tail.position());
+        }
+
         @Override
         public BucketHolder complete(ReplicaCodec.Tail tail) {
-            applied.addAll(apply(bucket, tail));
-            return new BucketHolder(bucket, null, new UnloggedReplica(snapshot, applied));
+            add(tail);
+            return new BucketHolder(null, replica, unlogged);
         }
     }
 
@@ -73,11 +94,12 @@ final class ReplicaPrefetcher {
     }
 
     /** Prepares for a partition's migration to this member, and runs {@code done} whether or not that has succeeded. */
-    void prepare(int partition, Runnable done) {
+    void prepare(int partition, boolean forBackup, Runnable done) {
         try {
             thread.execute(() -> {
                 try {
-                    prepare(partition);
+                    preparing = partition;
+                    prepare(partition, forBackup);
                 } catch (ExecutionException | TimeoutException | RuntimeException failure) {
                     LOG.info(
                             "cannot copy a partition before its migration, which will pause it for longer; partition={}"
@@ -87,6 +109,7 @@ final class ReplicaPrefetcher {
                 } catch (InterruptedException stopping) {
                     Thread.currentThread().interrupt();
                 } finally {
+                    preparing = -1;
                     done.run();
                 }
             });
@@ -95,7 +118,12 @@ final class ReplicaPrefetcher {
         }
     }
 
-    private void prepare(int partition) throws ExecutionException, InterruptedException, TimeoutException {
+    boolean isPreparing(int partition) {
+        return preparing == partition || copies.containsKey(partition);
+    }
+
+    private void prepare(int partition, boolean forBackup)
+            throws ExecutionException, InterruptedException, TimeoutException {
         PartitionLocator locator = host.locator();
         Member owner = locator == null ? null : locator.member().replica(partition, 0);
         if (locator == null || owner == null || owner.localMember()) {
@@ -105,7 +133,7 @@ final class ReplicaPrefetcher {
         Optional<BucketHolder> backup = session.onPartitionThread(() -> Optional.ofNullable(locator.holder(partition))
                 .filter(holder -> host.isReplica(locator.member().original(), partition)));
         if (backup.isEmpty()) {
-            fetch(session);
+            fetch(session, forBackup);
         } else if (session.onPartitionThread(backup.get()::isLarge)) {
             offerBackup(session, backup.get());
         }
@@ -122,55 +150,67 @@ final class ReplicaPrefetcher {
                 .map(Bucket::replicaVersion));
         if (version.isPresent()) {
             offer(session, version.get(), tail -> {
-                for (AppliedBatch missed : unapplied(tail, backup.version())) {
-                    BackupBatchOperation.holds(
-                            host, session.partition, backup, new EncodedBatch(missed.batch()), missed.step());
-                }
-                var unused = host.flush(); // after a failure, the journal rejects the partition's next batch
+                // After a failure, the journal rejects the partition's next batch.
+                var unused = host.catchUp(session.partition, backup, unapplied(tail, backup.version()));
                 return backup;
             });
         }
     }
 
-    private void fetch(Session session) throws ExecutionException, InterruptedException, TimeoutException {
+    private void fetch(Session session, boolean forBackup)
+            throws ExecutionException, InterruptedException, TimeoutException {
         Fetched copy = first(session);
-        for (int round = 0; copy != null && round < ROUNDS_MAX; round++) {
-            byte[] bytes = session.query(ReplicaQuery.Kind.FETCH, copy.bucket.replicaVersion());
+        if (copy == null) {
+            return;
+        }
+        for (int round = 0; round < ROUNDS_MAX; round++) {
+            // Otherwise a backup would reach its limit soon, and be built on the partition thread.
+            if (!forBackup || copy.replica.unappliedBytes() > transfers.unappliedBytesMax() / 2) {
+                copy.replica.build(null);
+            }
+            byte[] bytes = fetchAfter(session, copy.version());
             if (!ReplicaCodec.isTail(bytes)) {
                 throw new IllegalStateException("the partition changes faster than this node can copy it");
             }
-            List<AppliedBatch> batches = apply(copy.bucket, ReplicaCodec.readTail(bytes));
-            copy.applied.addAll(batches);
-            if (batches.size() <= SHORT_TAIL_BATCHES) {
+            ReplicaCodec.Tail tail = ReplicaCodec.readTail(bytes);
+            copy.add(tail);
+            if (tail.batches().size() <= SHORT_TAIL_BATCHES) {
                 break;
             }
         }
-        if (copy != null) {
-            offer(session, copy.bucket.replicaVersion(), copy);
-        }
+        offer(session, copy.version(), copy);
+    }
+
+    private byte[] fetchAfter(Session session, @Nullable ReplicaVersion copy)
+            throws ExecutionException, InterruptedException, TimeoutException {
+        return transfers.streamed().resolve(session.query(ReplicaQuery.Kind.FETCH, copy));
     }
 
     /** Returns a recent copy, or null if the owner sends the bucket with the migration. */
     private @Nullable Fetched first(Session session) throws ExecutionException, InterruptedException, TimeoutException {
         RecoveredReplica onDisk = host.storage().spares().take(session.partition);
-        byte[] bytes = transfers
-                .streamed()
-                .resolve(session.query(ReplicaQuery.Kind.FETCH, onDisk == null ? null : onDisk.version()));
-        // A replica that the owner cannot bring up to date is never decoded.
-        Bucket spare = onDisk != null && ReplicaCodec.isTail(bytes) ? onDisk.bucket() : null;
-        if (spare != null) {
-            apply(spare, ReplicaCodec.readTail(bytes));
+        ReplicaVersion recovered = onDisk == null ? null : onDisk.version();
+        byte[] bytes = fetchAfter(session, recovered);
+        Consumer<List<Chunk>> chunks = host.spill().store().of(session.partition)::add;
+        if (onDisk != null && recovered != null && ReplicaCodec.isTail(bytes)) {
+            PendingReplica replica = new PendingReplica(
+                    ReplicaPosition.at(recovered),
+                    Math.max(BucketHolder.LARGE_BYTES, onDisk.bytes()),
+                    () -> Objects.requireNonNull(onDisk.bucket()));
+            Fetched copy = new Fetched(replica, new UnloggedReplica(recovered, null, new ArrayList<>()), chunks);
+            copy.add(ReplicaCodec.readTail(bytes));
             transfers.count(ReplicaTransfers.Kind.OWN_DISK);
-            EncodedSnapshot snapshot = new EncodedSnapshot(
-                    spare.replicaVersion(), spare.snapshot().toByteArray(), 0, spare.distinctBytes());
-            return new Fetched(spare, snapshot, new ArrayList<>());
+            return copy;
         }
         if (!ReplicaCodec.isPositioned(bytes)) {
             return null;
         }
         transfers.count(ReplicaTransfers.Kind.PREFETCH);
         ReplicaCodec.Positioned whole = ReplicaCodec.readPositioned(bytes);
-        return new Fetched(whole.decode(host.limits()), whole.snapshot(), new ArrayList<>());
+        return new Fetched(
+                whole.unbuilt(host.limits()),
+                new UnloggedReplica(whole.snapshot().version(), whole.snapshot(), new ArrayList<>()),
+                chunks);
     }
 
     private void offer(Session session, ReplicaVersion version, Copy copy)
@@ -208,18 +248,6 @@ final class ReplicaPrefetcher {
                 .filter(each -> reached != null
                         && each.step().after().number() > reached.version().number())
                 .toList();
-    }
-
-    /** Applies the batches that the bucket lacks, and returns them. Their chunks are copied later, like any others. */
-    private static List<AppliedBatch> apply(Bucket bucket, ReplicaCodec.Tail tail) {
-        List<AppliedBatch> batches = unapplied(tail, bucket.replicaVersion());
-        for (AppliedBatch next : batches) {
-            if (!bucket.replicate(next.batch(), next.step())) {
-                throw new HazelcastException("a batch of the tail does not follow " + bucket.version());
-            }
-        }
-        var unused = bucket.takeChunks();
-        return batches;
     }
 
     void close() {

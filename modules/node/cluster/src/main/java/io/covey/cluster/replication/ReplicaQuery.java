@@ -18,6 +18,9 @@ public final class ReplicaQuery extends MemberQuery {
     private int partition;
     private @Nullable ReplicaVersion copy;
 
+    /** Whether the destination of a PREPARE becomes a backup, which need not decode its copy first. */
+    private boolean forBackup;
+
     /** The ordinals are serialized, so do not reorder the constants. */
     enum Kind {
         /** From the oldest member to the destination, which responds when it has a copy or needs none. */
@@ -40,11 +43,17 @@ public final class ReplicaQuery extends MemberQuery {
         this.copy = copy;
     }
 
+    static ReplicaQuery prepare(int partition, int replicaIndex) {
+        ReplicaQuery query = new ReplicaQuery(Kind.PREPARE, partition, null);
+        query.forBackup = replicaIndex > 0;
+        return query;
+    }
+
     @Override
     protected void begin() {
         PartitionHost host = PartitionHost.of(localMember());
         switch (kind) {
-            case PREPARE -> host.replicas().prefetcher().prepare(partition, () -> respond(new byte[0]));
+            case PREPARE -> host.replicas().prefetcher().prepare(partition, forBackup, () -> respond(new byte[0]));
             case FETCH -> host.replicas().serveFetch(partition, copy, this::respond);
             case OFFER -> host.replicas().serveOffer(partition, getCallerUuid(), copy, this::respond);
         }
@@ -67,7 +76,7 @@ public final class ReplicaQuery extends MemberQuery {
         if (copy != null) {
             copy.write(encoded);
         }
-        BucketSerializer.write(out, encoded);
+        BucketSerializer.write(out, encoded.bool(forBackup));
     }
 
     @Override
@@ -76,5 +85,6 @@ public final class ReplicaQuery extends MemberQuery {
         kind = Kind.values()[encoded.u8()];
         partition = encoded.varInt();
         copy = encoded.bool() ? ReplicaVersion.read(encoded) : null;
+        forBackup = encoded.remaining() > 0 && encoded.bool(); // Covey 0.5 omits it
     }
 }

@@ -2,10 +2,7 @@ package io.covey.cluster.replication;
 
 import com.hazelcast.cluster.Address;
 import io.covey.bucket.Bucket;
-import io.covey.bucket.batch.AppliedBatch;
-import io.covey.bucket.batch.Batch;
 import io.covey.bucket.batch.ReplicaVersion;
-import io.covey.bucket.batch.ReplicationStep;
 import io.covey.cluster.BucketHolder;
 import io.covey.cluster.ReplicaCodec;
 import io.covey.cluster.ReplicaTail;
@@ -13,7 +10,6 @@ import io.covey.cluster.transfer.BucketTransfer;
 import io.covey.cluster.transfer.StreamedSnapshots;
 import io.covey.grid.GridMember;
 import io.covey.protocol.SplicedBytes;
-import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -33,11 +29,8 @@ import org.jspecify.annotations.Nullable;
  * </table>
  */
 public final class ReplicaTransfers {
-    /** All tails together may use this fraction of the heap, and so may the unapplied batches of all pending replicas. */
-    private static final int HEAP_PER_TAIL_BYTE = 32;
-
-    /** The tail of the one partition that is migrating may use this fraction of the heap. */
-    private static final int HEAP_PER_MIGRATING_TAIL_BYTE = 64;
+    /** The unapplied batches of all pending replicas may use this fraction of the heap. */
+    private static final int HEAP_PER_UNAPPLIED_BYTE = 16;
 
     /** Until a snapshot is decoded, it shares no payloads with other buckets. They may take this fraction of the heap. */
     private static final int HEAP_PER_UNSHARED_PAYLOAD_BYTE = 1_024;
@@ -51,7 +44,8 @@ public final class ReplicaTransfers {
     private final ReplicaBuilder builder;
     private final ReplicaPrefetcher prefetcher;
     private final StreamedSnapshots streamed;
-    private final ReplicaTail.Budget budget;
+    private final ReplicaTails tails;
+    private final long unappliedBytesMax;
     private final long payloadBytesMax;
     private final AtomicLongArray counts = new AtomicLongArray(Kind.values().length);
 
@@ -74,8 +68,8 @@ public final class ReplicaTransfers {
         this.host = host;
         this.builder = new ReplicaBuilder(host, partitions);
         this.prefetcher = new ReplicaPrefetcher(host, this);
-        long bytesMax = heapBytes / HEAP_PER_TAIL_BYTE / partitions;
-        this.budget = new ReplicaTail.Budget(bytesMax, Math.max(bytesMax, heapBytes / HEAP_PER_MIGRATING_TAIL_BYTE));
+        this.tails = new ReplicaTails(host, partitions);
+        this.unappliedBytesMax = heapBytes / HEAP_PER_UNAPPLIED_BYTE / partitions;
         this.payloadBytesMax = heapBytes / HEAP_PER_UNSHARED_PAYLOAD_BYTE;
     }
 
@@ -91,14 +85,29 @@ public final class ReplicaTransfers {
         return streamed;
     }
 
-    /** Drops the snapshots of failed transfers. Call it periodically. */
+    ReplicaTails tails() {
+        return tails;
+    }
+
+    /** Returns the size of the tails on disk. */
+    public long tailBytes() {
+        return tails.fileBytes();
+    }
+
+    /** Returns whether this member is preparing a copy of the partition, which may continue its files. */
+    public boolean isPreparing(int partition) {
+        return prefetcher.isPreparing(partition);
+    }
+
+    /** Drops the snapshots of failed transfers, and the tails that no node needs. Call it periodically. */
     public void expire() {
+        tails.expire();
         streamed.expire();
     }
 
     /** Returns the size of the batches that a pending replica may confirm before it must be built. */
     long unappliedBytesMax() {
-        return budget.bytesMax();
+        return unappliedBytesMax;
     }
 
     void count(Kind kind) {
@@ -115,17 +124,6 @@ public final class ReplicaTransfers {
                 && bucket.largePayloadBytes() - bucket.duplicateBytes() <= payloadBytesMax;
     }
 
-    /** Adds a batch that the replica has to its tail. Runs on the partition thread. */
-    void recordInTail(int partition, BucketHolder holder, Batch batch, ReplicationStep step) {
-        PartitionLocator locator = host.locator();
-        holder.setPartition(partition);
-        if (locator != null && holder.isLarge()) {
-            holder.tail().add(batch, step, locator.member().assignmentVersion(partition), budget);
-        } else {
-            holder.tail().clear();
-        }
-    }
-
     /** Encodes a whole bucket. Call it on the partition thread, or while no batch can run. */
     SplicedBytes encode(Bucket bucket) {
         return hasPosition(bucket)
@@ -135,20 +133,18 @@ public final class ReplicaTransfers {
 
     /** Encodes a replica that Hazelcast sends. */
     SplicedBytes encode(BucketHolder holder, Bucket bucket) {
-        ReplicaTail.Offer offer = holder.tail().takeOffer();
         PartitionLocator locator = host.locator();
-        SplicedBytes tail = offer != null
-                        && locator != null
-                        && offer.destination().equals(locator.member().migrationDestination(offer.partition()))
-                ? tail(offer.partition(), holder, bucket, offer.copy())
-                : null;
+        int partition = holder.partition();
+        // A migration has one receiver, which reads the bytes once. A split-brain merge does not.
+        UUID destination =
+                locator == null || partition < 0 ? null : locator.member().migrationDestination(partition);
+        boolean migrating = destination != null;
+        ReplicaTails.Offer offer = migrating ? tails.takeOffer(partition) : null;
+        SplicedBytes tail =
+                offer != null && offer.destination().equals(destination) ? tail(partition, bucket, offer.copy()) : null;
         if (tail != null) {
             return tail;
         }
-        // A migration has one receiver, which reads the bytes once. A split-brain merge does not.
-        boolean migrating = locator != null
-                && holder.partition() >= 0
-                && locator.member().migrationDestination(holder.partition()) != null;
         return migrating && hasPosition(bucket) ? positionedForOneReceiver(bucket) : encode(bucket);
     }
 
@@ -157,11 +153,10 @@ public final class ReplicaTransfers {
         return streamed.offer(snapshot);
     }
 
-    private static @Nullable SplicedBytes tail(int partition, BucketHolder holder, Bucket bucket, ReplicaVersion from) {
-        List<AppliedBatch> batches = holder.tail().between(from, bucket.replicaVersion());
-        return batches == null
-                ? null
-                : ReplicaCodec.tail(new ReplicaCodec.Tail(partition, bucket.replicaVersion(), batches));
+    private @Nullable SplicedBytes tail(int partition, Bucket bucket, ReplicaVersion from) {
+        ReplicaTail.Batches batches = tails.of(partition).between(from, bucket.replicaVersion());
+        SplicedBytes tail = batches == null ? null : ReplicaCodec.tail(partition, batches, bucket.position());
+        return tail != null && tail.length() > BucketHolder.LARGE_BYTES ? streamed.offer(tail) : tail;
     }
 
     /** Returns the replica that a result of {@link #encode} describes. */
@@ -170,6 +165,7 @@ public final class ReplicaTransfers {
         if (ReplicaCodec.isTail(bytes)) {
             BucketHolder replica = prefetcher.complete(ReplicaCodec.readTail(bytes));
             count(Kind.TAIL);
+            builder.replicaArrived();
             return replica;
         }
         if (!ReplicaCodec.isPositioned(bytes)) {
@@ -185,7 +181,7 @@ public final class ReplicaTransfers {
     public CompletableFuture<?> prepare(GridMember here, int partition, Address destination, int replicaIndex) {
         // Hazelcast also migrates replica indexes beyond the backup count, which hold no bucket.
         return replicaIndex >= 0 && replicaIndex <= host.backupCount()
-                ? here.invokeOnce(destination, new ReplicaQuery(ReplicaQuery.Kind.PREPARE, partition, null))
+                ? here.invokeOnce(destination, ReplicaQuery.prepare(partition, replicaIndex))
                 : CompletableFuture.completedFuture(NOTHING);
     }
 
@@ -193,21 +189,26 @@ public final class ReplicaTransfers {
     void serveFetch(int partition, @Nullable ReplicaVersion copy, Consumer<Object> respond) {
         onOwned(partition, respond, holder -> {
             Bucket bucket = holder.bucket();
-            if (bucket == null || !hasPosition(bucket)) {
+            if (bucket == null || !holder.isLarge()) {
                 return NOTHING;
             }
-            holder.tail().expectMigration();
-            SplicedBytes tail = copy == null ? null : tail(partition, holder, bucket, copy);
-            return (tail == null ? positionedForOneReceiver(bucket) : tail).toByteArray();
+            holder.setPartition(partition);
+            tails.expectMigration(partition);
+            SplicedBytes tail = copy == null ? null : tail(partition, bucket, copy);
+            if (tail != null) {
+                return tail.toByteArray();
+            }
+            return hasPosition(bucket) ? positionedForOneReceiver(bucket).toByteArray() : NOTHING;
         });
     }
 
     /** Records the tail from now on, and which copy the destination has. */
     void serveOffer(int partition, UUID destination, @Nullable ReplicaVersion copy, Consumer<Object> respond) {
         onOwned(partition, respond, holder -> {
-            holder.tail().expectMigration();
+            holder.setPartition(partition);
+            tails.expectMigration(partition);
             if (copy != null) {
-                holder.tail().offer(new ReplicaTail.Offer(partition, destination, copy));
+                tails.offer(partition, destination, copy);
             }
             return NOTHING;
         });
@@ -232,5 +233,6 @@ public final class ReplicaTransfers {
     public void close() {
         builder.close();
         prefetcher.close();
+        tails.close();
     }
 }

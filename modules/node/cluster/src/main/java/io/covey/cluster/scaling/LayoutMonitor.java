@@ -141,12 +141,12 @@ public final class LayoutMonitor implements LayoutView {
                 .toList();
     }
 
-    /** Returns a number that changes with the members and the partition table. */
+    /** Returns a number that changes with the members and the holders of any partition. */
     long version() {
         long version =
                 GridMember.of(hazelcast).memberListVersion() * 31L + staying().size();
         for (int partition = 0; partition < partitions; partition++) {
-            version = version * 31 + host.assignmentVersion(hazelcast, partition);
+            version = version * 31 + host.holdersStamp(hazelcast, partition);
         }
         return version;
     }

@@ -94,10 +94,10 @@ public final class NodeRemoval {
         require(down.contains(node) || missing > down.size(), "it is not among the nodes that are down: " + down);
         // If more names are down than nodes are missing, a replacement has already taken a place.
         int after = missing >= down.size() ? size - 1 : size;
-        int needed = settings.buckets().backupCount() + 1;
+        int needed = settings.buckets().backupsRequired() + 1;
         require(
                 members.size() >= needed,
-                members.size() + " nodes are running, and " + needed + " are needed for all replicas");
+                members.size() + " nodes are running, and " + needed + " are needed for the replicas of a write");
         require(
                 !recovery.abandon(node),
                 "the partitions that waited for its disk now recover without it; retry when their replicas are rebuilt");

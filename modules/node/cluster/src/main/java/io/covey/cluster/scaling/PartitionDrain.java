@@ -61,6 +61,7 @@ public final class PartitionDrain {
     private final ReplicaCheck replicas;
     private final DataMemberPromotion promotion;
     private final int backupCount;
+    private final int backupsRequired;
     private final ChunkStore chunks;
     private final ChunkExchange exchange;
     private @Nullable Thread running;
@@ -80,6 +81,7 @@ public final class PartitionDrain {
         this.nodeId = nodeId;
         this.replicas = replicas;
         this.backupCount = host.backupCount();
+        this.backupsRequired = host.backupsRequired();
         this.chunks = host.spill().store();
         this.exchange = host.chunkExchange();
     }
@@ -117,9 +119,14 @@ public final class PartitionDrain {
                 Object before = registry.get(ADMITTED);
                 Set<String> admitted = nodes(before);
                 int left = remainingNodes(admitted);
-                if (left < remainingNodesMin) {
-                    return "it would leave " + left + " nodes, and " + remainingNodesMin
-                            + " are needed (at least cluster.minimum-members, and cluster.backup-count + 1)";
+                // A remaining node with a higher minimum would lose its lease, and keep its partitions.
+                int needed = others(false)
+                        .filter(other -> !admitted.contains(id(other)))
+                        .mapToInt(MemberAttributes::minimumMembers)
+                        .reduce(remainingNodesMin, Math::max);
+                if (left < needed) {
+                    return "it would leave " + left + " nodes, and " + needed
+                            + " are needed (at least cluster.minimum-members, and a majority of the replication factor)";
                 }
                 if (admitted.contains(nodeId)) {
                     return "";
@@ -324,6 +331,6 @@ public final class PartitionDrain {
         long others = hazelcast.getCluster().getMembers().stream()
                 .filter(member -> !member.isLiteMember())
                 .count();
-        return others <= backupCount ? "" : replicas.behind();
+        return others <= backupsRequired ? "" : replicas.behind();
     }
 }

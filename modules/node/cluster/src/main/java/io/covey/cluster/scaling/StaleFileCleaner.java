@@ -62,12 +62,12 @@ public final class StaleFileCleaner {
     public void runOnce() {
         host.storage().spares().expire();
         host.replicas().expire();
+        boolean settled = isSettled();
         for (int partition = 0; partition < buckets.partitionCount() && !loop.isStopped(); partition++) {
-            if (isStale(partition) && host.storage().mayHold(partition)) {
+            if (isStale(partition) && host.storage().mayHold(partition) && !mayContinue(partition, settled)) {
                 dropBucket(partition);
             }
         }
-        boolean settled = isSettled();
         settledRuns = settled && recovered.getAsBoolean() ? settledRuns + 1 : 0;
         if (settledRuns == SETTLED_RUNS_WITH_SPARES_MAX) {
             host.storage().spares().clear();
@@ -91,6 +91,13 @@ public final class StaleFileCleaner {
             hadReplicas |= host.isReplica(hazelcast, partition);
         }
         return assignments == before && (hadReplicas || ++runsWithoutReplicas > RUNS_WITHOUT_REPLICAS_MAX);
+    }
+
+    /** Returns whether a migration may bring the partition back and append to its files. They block log compaction. */
+    private boolean mayContinue(int partition, boolean settled) {
+        return !host.storage().isFull()
+                && (host.replicas().isPreparing(partition)
+                        || (!settled && host.storage().spares().contains(partition)));
     }
 
     private boolean isStale(int partition) {

@@ -38,6 +38,7 @@ public final class BucketTransfer {
     private final PayloadSource members;
 
     /** Arrays are compared by identity. */
+    @SuppressWarnings("UndefinedEquals")
     private final Map<byte[], String> digests = Collections.synchronizedMap(new WeakHashMap<>());
 
     /** The payloads that other members may fetch, by digest. Soft, since the bucket may drop one before it is fetched. */
@@ -111,17 +112,7 @@ public final class BucketTransfer {
         if (known != null && digest(known).equals(digest)) {
             return known;
         }
-        byte[] payload = new byte[length];
-        int offset = 0;
-        while (offset < length) {
-            byte[] chunk = members.fetch(sender, digest, offset);
-            if (chunk.length == 0 || chunk.length > length - offset) {
-                throw new HazelcastException(
-                        "bucket migration failed: the sender no longer has a payload; member=" + sender);
-            }
-            System.arraycopy(chunk, 0, payload, offset, chunk.length);
-            offset += chunk.length;
-        }
+        byte[] payload = ChunkFetcher.fetch(members, sender, digest, length, CHUNK_BYTES);
         if (PayloadPool.key(payload) != key) {
             throw new HazelcastException("a fetched payload fails its checksum; member=" + sender);
         }

@@ -3,16 +3,13 @@ package io.covey.cluster.transfer;
 import com.hazelcast.core.HazelcastException;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.SplicedBytes;
-import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /**
  * Sends a large snapshot as a short reference, with which one receiver fetches it in small chunks. Hazelcast would copy
@@ -23,7 +20,7 @@ public final class StreamedSnapshots {
     static final int CHUNK_BYTES = 192 << 10;
 
     /** The number of chunks that a receiver requests concurrently. */
-    private static final int WINDOW_CHUNKS = 8;
+    private static final int WINDOW_CHUNKS = ChunkFetcher.WINDOW_BYTES / CHUNK_BYTES;
 
     /** A snapshot is dropped if its receiver has not read from it for this long. */
     static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
@@ -115,27 +112,7 @@ public final class StreamedSnapshots {
         if (bytes.length == 0 || in.u8() != REFERENCE) {
             return bytes;
         }
-        return fetch(in.string(), in.string(), in.varInt());
-    }
-
-    private byte[] fetch(String sender, String id, int length) {
-        byte[] snapshot = new byte[length];
-        Queue<Supplier<byte[]>> inFlight = new ArrayDeque<>();
-        long requested = 0;
-        int received = 0;
-        while (received < length) {
-            for (; requested < length && inFlight.size() < WINDOW_CHUNKS; requested += CHUNK_BYTES) {
-                inFlight.add(members.start(sender, id, (int) requested));
-            }
-            byte[] chunk = inFlight.remove().get();
-            if (chunk.length != Math.min(CHUNK_BYTES, length - received)) {
-                throw new HazelcastException(
-                        "bucket migration failed: the sender no longer has the snapshot; member=" + sender);
-            }
-            System.arraycopy(chunk, 0, snapshot, received, chunk.length);
-            received += chunk.length;
-        }
-        return snapshot;
+        return ChunkFetcher.fetch(members, in.string(), in.string(), in.varInt(), CHUNK_BYTES);
     }
 
     /** Drops the snapshots of failed transfers. Call it periodically. */

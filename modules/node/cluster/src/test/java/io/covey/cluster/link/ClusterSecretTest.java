@@ -51,7 +51,7 @@ class ClusterSecretTest {
                             NAME,
                             new ClusterSettings.Address(host, 5701, 5702),
                             new ClusterSettings.Members(List.of("127.0.0.1:5701"), 3, 0),
-                            new ClusterSettings.Buckets(31, 1, 1, BucketLimits.DEFAULT),
+                            new ClusterSettings.Buckets(31, 1, false, BucketLimits.DEFAULT),
                             ClusterSettings.Timing.DEFAULT)
                     .withSecret(secret));
             return log.warnings.stream()

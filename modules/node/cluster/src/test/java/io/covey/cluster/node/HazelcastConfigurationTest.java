@@ -32,7 +32,7 @@ class HazelcastConfigurationTest {
             "covey",
             new ClusterSettings.Address("127.0.0.1", 5701, 5702),
             new ClusterSettings.Members(List.of("127.0.0.1:5701"), 3, 0),
-            new ClusterSettings.Buckets(31, 2, 1, BucketLimits.DEFAULT),
+            new ClusterSettings.Buckets(31, 2, false, BucketLimits.DEFAULT),
             ClusterSettings.Timing.DEFAULT);
 
     private final Config config = configOf(SETTINGS);
@@ -68,7 +68,7 @@ class HazelcastConfigurationTest {
                 "covey",
                 new ClusterSettings.Address("no-such-host.invalid", 5701, 5702),
                 new ClusterSettings.Members(List.of("127.0.0.1:5701"), 3, 0),
-                new ClusterSettings.Buckets(31, 2, 1, BucketLimits.DEFAULT),
+                new ClusterSettings.Buckets(31, 2, false, BucketLimits.DEFAULT),
                 ClusterSettings.Timing.DEFAULT);
         assertThatThrownBy(() -> HazelcastConfiguration.address(lost))
                 .isInstanceOf(IllegalStateException.class)

@@ -27,7 +27,12 @@ class UndecodableReplicaTest {
         byte[] snapshot = bucket.snapshot().toByteArray();
         ByteReader truncated = new ByteReader(snapshot, 0, snapshot.length - 8);
         return new RecoveredReplica(
-                0, null, new EncodedReplica(truncated, in -> Bucket.restore(in, BucketLimits.DEFAULT)), null, 0);
+                0,
+                null,
+                new EncodedReplica(truncated, in -> Bucket.restore(in, BucketLimits.DEFAULT)),
+                null,
+                0,
+                List.of());
     }
 
     @Test

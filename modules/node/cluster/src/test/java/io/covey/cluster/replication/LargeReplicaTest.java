@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.covey.bucket.Bucket;
 import io.covey.bucket.batch.Batch;
+import io.covey.bucket.batch.BatchRejection;
+import io.covey.bucket.batch.ReplicaPosition;
 import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.model.BucketLimits;
@@ -12,16 +14,19 @@ import io.covey.bucket.model.BucketVersion;
 import io.covey.cluster.ClusterSettings;
 import io.covey.cluster.ClusterStorage;
 import io.covey.cluster.ReplicaCodec;
+import io.covey.cluster.ReplicaTail;
 import io.covey.cluster.Replicas;
 import io.covey.cluster.TestCluster;
 import io.covey.cluster.TestMember;
 import io.covey.cluster.replication.ReplicaTransfers.Kind;
+import io.covey.protocol.SplicedBytes;
 import io.covey.storage.Durability;
 import io.covey.storage.RecoveredReplica;
 import io.covey.storage.StorageEvents;
 import io.covey.storage.StorageSettings;
 import io.covey.storage.log.DiskJournal;
 import io.covey.storage.recovery.StorageDirectory;
+import io.covey.testkit.GatewayResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -30,11 +35,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moves buckets that are large enough to be copied in the background (ADR 0026). */
 @Timeout(180)
@@ -45,7 +53,7 @@ class LargeReplicaTest {
     @TempDir
     Path disks;
 
-    private final List<ClusterSettings> settings = TestMember.settings(4, 3, 1);
+    private List<ClusterSettings> settings = TestMember.settings(4, 3, 1);
     private final List<TestMember> members = new CopyOnWriteArrayList<>();
     private final int[] appended = new int[TestMember.PARTITIONS];
     private final CompletableFuture<Void> mayBuild = new CompletableFuture<>();
@@ -69,7 +77,7 @@ class LargeReplicaTest {
         lastRecovered = copies;
         assertThat(copies).allMatch(copy -> copy.damage() == null);
         DiskJournal journal = directory.begin(StorageSettings.of(Durability.OS), StorageEvents.NONE);
-        return new TestMember(
+        return TestMember.leasedOnceCompared(
                 each, new ClusterStorage(directory, journal, copies, Durability.OS, 0, false), journal::close);
     }
 
@@ -130,6 +138,19 @@ class LargeReplicaTest {
         member.crash();
     }
 
+    private int replicas() {
+        return Math.min(members.size(), settings.get(0).buckets().backupCount() + 1);
+    }
+
+    /** Returns how many whole buckets the running members have received. */
+    private long copies() {
+        return members.stream()
+                .mapToLong(member -> Stream.of(Kind.SMALL, Kind.SNAPSHOT, Kind.PREFETCH)
+                        .mapToLong(member.node::replicasReceived)
+                        .sum())
+                .sum();
+    }
+
     private void assertComplete() {
         TestMember.atRest(members);
         for (int partition = 0; partition < TestMember.PARTITIONS; partition++) {
@@ -139,8 +160,10 @@ class LargeReplicaTest {
                             0,
                             bucket -> bucket.statistics().queues().messages()))
                     .isEqualTo(appended[partition]);
-            assertThat(Replicas.of(members, partition, 1, Bucket::digest))
-                    .isEqualTo(Replicas.of(members, partition, 0, Bucket::digest));
+            for (int index = 1; index < replicas(); index++) {
+                assertThat(Replicas.of(members, partition, index, Bucket::digest))
+                        .isEqualTo(Replicas.of(members, partition, 0, Bucket::digest));
+            }
         }
         assertThat(members).allMatch(member -> member.halts.isEmpty());
     }
@@ -154,7 +177,8 @@ class LargeReplicaTest {
         for (int i = 0; i < all.size(); i++) {
             for (int partition = 0; partition < TestMember.PARTITIONS; partition++) {
                 TestMember member = all.get(i);
-                boolean held = Replicas.isReplica(member, partition, 0) || Replicas.isReplica(member, partition, 1);
+                boolean held =
+                        PartitionHost.of(Replicas.hazelcast(member)).isReplica(Replicas.hazelcast(member), partition);
                 digests[i][partition] = held ? TestCluster.digest(member, partition) : 0;
             }
         }
@@ -304,12 +328,55 @@ class LargeReplicaTest {
         underLoad(() -> {
             TestMember restarted = join(killed.settings);
             assertThat(restarted.node.replicasReceived(Kind.OWN_DISK)).isPositive();
-            assertThat(lastRecovered)
-                    .filteredOn(replica -> replica.isPresent() && !replica.isEncoded())
-                    .hasSize((int) restarted.node.replicasReceived(Kind.OWN_DISK));
+            assertThat(restarted.node.replicasReceived(Kind.PREFETCH)).isZero();
         });
 
         assertCompleteOnDisk();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void withThreeReplicasAFailoverAndARejoinCopyNothing(int age) {
+        settings = TestMember.settings(3, 3, 2);
+        startWithFleet();
+        TestMember killed = TestMember.byAge(members).get(age);
+        appendToAll();
+        long ofSurvivors = copies()
+                - Stream.of(Kind.SMALL, Kind.SNAPSHOT, Kind.PREFETCH)
+                        .mapToLong(killed.node::replicasReceived)
+                        .sum();
+        crash(killed);
+        underLoad(() -> TestMember.atRest(members));
+        for (int i = 0; i < 400; i++) {
+            appendToAll();
+        }
+        assertThat(sender.node.tailBytes()).isPositive();
+
+        underLoad(() -> {
+            TestMember restarted = join(killed.settings);
+            restarted.await(() -> restarted.owned.length >= TestMember.PARTITIONS / 3);
+            assertThat(restarted.node.replicasReceived(Kind.OWN_DISK)).isEqualTo(TestMember.PARTITIONS);
+        });
+
+        assertThat(copies()).isEqualTo(ofSurvivors);
+        assertCompleteOnDisk();
+    }
+
+    @Test
+    void aBatchNeedsTwoOfThreeReplicas() { // [durable before ack]
+        settings = TestMember.settings(3, 3, 2);
+        startThree();
+        List<TestMember> byAge = TestMember.byAge(members);
+        TestCluster.session(sender, 0, "reader", "t");
+        crash(byAge.get(1));
+        append(0);
+
+        crash(byAge.get(2));
+        sender.await(() -> sender.owned.length == TestMember.PARTITIONS);
+
+        GatewayResponse rejected = new GatewayResponse.Refused(BatchRejection.REPLICAS_MISSING);
+        assertThat(sender.answer(0, sender.batch(0, TestCluster.append("t/a", 1)), rejected))
+                .isEqualTo(rejected);
     }
 
     @Test
@@ -321,10 +388,11 @@ class LargeReplicaTest {
         appendToAll();
         for (int partition = 0; partition < TestMember.PARTITIONS; partition++) {
             for (TestMember member : members) {
-                Replicas.at(member, partition, holder -> {
-                    holder.tail().clear();
-                    return true;
-                });
+                PartitionHost.of(Replicas.hazelcast(member))
+                        .replicas()
+                        .tails()
+                        .of(partition)
+                        .clear();
             }
         }
 
@@ -343,7 +411,10 @@ class LargeReplicaTest {
         members.add(new TestMember(TestMember.settings(1, 1, 0).get(0)));
         ReplicaTransfers transfers =
                 PartitionHost.of(Replicas.hazelcast(members.get(0))).replicas();
-        byte[] tail = ReplicaCodec.tail(new ReplicaCodec.Tail(0, new ReplicaVersion(BucketVersion.ZERO, 0), List.of()))
+        byte[] tail = ReplicaCodec.tail(
+                        0,
+                        new ReplicaTail.Batches(0, new SplicedBytes(16)),
+                        ReplicaPosition.at(new ReplicaVersion(BucketVersion.ZERO, 0)))
                 .toByteArray();
 
         assertThatThrownBy(() -> transfers.decode(tail)).hasMessageContaining("copy does not match");
@@ -377,6 +448,24 @@ class LargeReplicaTest {
             TestMember.atRest(members);
         });
 
+        assertCompleteOnDisk();
+    }
+
+    @Test
+    void aColdStartSendsOnlyTheBatchesThatADiskLacks() {
+        settings = TestMember.settings(3, 3, 2);
+        startWithFleet();
+        appendToAll();
+        crash(TestMember.byAge(members).get(2));
+        TestMember.atRest(members);
+        appendToAll();
+        appendToAll();
+        TestMember.crashTogether(members);
+        members.clear();
+
+        startThree();
+
+        assertThat(members).allMatch(member -> member.node.replicasReceived(Kind.SNAPSHOT) == 0);
         assertCompleteOnDisk();
     }
 

@@ -197,7 +197,6 @@ class SpilledQueueMoveTest {
         restarted.await(() -> restarted.node.spill().rejectionReason().isEmpty());
     }
 
-    /** Puts the member at 80 % of its limit. */
     /** Waits until the statistics, which lag, show the same size for each replica. */
     private void awaitCurrentSizes() {
         members.get(0)

@@ -393,7 +393,7 @@ class MembersLeaveTest {
                 .containsExactlyInAnyOrder(
                         "",
                         "it would leave 1 nodes, and 2 are needed (at least cluster.minimum-members, and"
-                                + " cluster.backup-count + 1)");
+                                + "  a majority of the replication factor)");
         assertThat(announced(cluster.members.get(0), 1)).isEmpty();
     }
 

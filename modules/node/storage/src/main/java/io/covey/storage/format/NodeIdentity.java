@@ -29,6 +29,7 @@ import java.util.Map;
  * @param clockHistory the offsets of the system clock before {@code clockAhead}, encoded; may be empty
  * @param unsynced whether the device may lack confirmed writes
  * @param bootTime a boot id, a colon, and the cluster time at which that boot's monotonic clock was 0; may be empty
+ * @param backupCount the cluster's backup count, or -1 if it is not recorded
  */
 public record NodeIdentity(
         String node,
@@ -43,14 +44,15 @@ public record NodeIdentity(
         String removed,
         String clockHistory,
         UnsyncedWrites unsynced,
-        String bootTime) {
+        String bootTime,
+        int backupCount) {
     public static final String FILE = FileNames.IDENTITY;
 
     private static final String HEAD = "covey-storage ";
 
     /** Creates the identity of a node that has not joined a cluster yet. */
     public NodeIdentity(String node, String cluster, int partitions) {
-        this(node, cluster, partitions, "", 0, false, 0, FormatVersion.OLDEST, "", "", "", UnsyncedWrites.NONE, "");
+        this(node, cluster, partitions, "", 0, false, 0, FormatVersion.OLDEST, "", "", "", UnsyncedWrites.NONE, "", -1);
     }
 
     public NodeIdentity formedAs(String newFormation) {
@@ -67,7 +69,8 @@ public record NodeIdentity(
                 removed,
                 clockHistory,
                 unsynced,
-                bootTime);
+                bootTime,
+                backupCount);
     }
 
     public NodeIdentity agreedOn(long size) {
@@ -84,7 +87,8 @@ public record NodeIdentity(
                 removed,
                 clockHistory,
                 unsynced,
-                bootTime);
+                bootTime,
+                backupCount);
     }
 
     public NodeIdentity withDrained(boolean drained) {
@@ -101,7 +105,8 @@ public record NodeIdentity(
                 removed,
                 clockHistory,
                 unsynced,
-                bootTime);
+                bootTime,
+                backupCount);
     }
 
     public NodeIdentity withClockAhead(long millis, String history) {
@@ -118,7 +123,8 @@ public record NodeIdentity(
                 removed,
                 history,
                 unsynced,
-                bootTime);
+                bootTime,
+                backupCount);
     }
 
     public NodeIdentity withBootTime(String time) {
@@ -135,7 +141,8 @@ public record NodeIdentity(
                 removed,
                 clockHistory,
                 unsynced,
-                time);
+                time,
+                backupCount);
     }
 
     public NodeIdentity withFormat(int version) {
@@ -152,7 +159,8 @@ public record NodeIdentity(
                 removed,
                 clockHistory,
                 unsynced,
-                bootTime);
+                bootTime,
+                backupCount);
     }
 
     public NodeIdentity withLastQuorum(String members) {
@@ -169,7 +177,8 @@ public record NodeIdentity(
                 removed,
                 clockHistory,
                 unsynced,
-                bootTime);
+                bootTime,
+                backupCount);
     }
 
     public NodeIdentity withRemoved(String nodes) {
@@ -186,7 +195,8 @@ public record NodeIdentity(
                 nodes,
                 clockHistory,
                 unsynced,
-                bootTime);
+                bootTime,
+                backupCount);
     }
 
     public NodeIdentity withUnsynced(UnsyncedWrites writes) {
@@ -203,13 +213,33 @@ public record NodeIdentity(
                 removed,
                 clockHistory,
                 writes,
-                bootTime);
+                bootTime,
+                backupCount);
+    }
+
+    public NodeIdentity withBackupCount(int count) {
+        return new NodeIdentity(
+                node,
+                cluster,
+                partitions,
+                formation,
+                agreed,
+                left,
+                clockAhead,
+                format,
+                lastQuorum,
+                removed,
+                clockHistory,
+                unsynced,
+                bootTime,
+                count);
     }
 
     public void write(Disk disk) throws IOException {
         String text = HEAD + format + "\nnode=" + node + "\ncluster=" + cluster
                 + "\npartitions="
                 + partitions + "\nformation=" + formation + "\nagreed=" + agreed + (left ? "\nleft=true" : "")
+                + (backupCount < 0 ? "" : "\nbackup-count=" + backupCount)
                 + (clockAhead == 0 ? "" : "\nclock-ahead=" + clockAhead)
                 + (clockHistory.isEmpty() ? "" : "\nclock-history=" + clockHistory)
                 + (bootTime.isEmpty() ? "" : "\nboot-time=" + bootTime)
@@ -270,7 +300,8 @@ public record NodeIdentity(
                 values.getOrDefault("removed", ""),
                 values.getOrDefault("clock-history", ""),
                 UnsyncedWrites.valueOf(values.getOrDefault("unsynced", "NONE")),
-                values.getOrDefault("boot-time", ""));
+                values.getOrDefault("boot-time", ""),
+                Integer.parseInt(values.getOrDefault("backup-count", "-1")));
     }
 
     private static int readFormat(Disk disk, String version) {

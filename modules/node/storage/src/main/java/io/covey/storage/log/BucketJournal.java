@@ -102,6 +102,15 @@ public interface BucketJournal {
         return !isEnabled();
     }
 
+    /**
+     * Continues the files that the partition had at startup. Returns false if they were dropped or replaced since.
+     *
+     * @param recovered the state that was recovered from them
+     */
+    default boolean resume(int partition, ReplicaVersion recovered) {
+        return !isEnabled();
+    }
+
     /** Returns whether the partition's files have exactly this state, and {@link #appendUnapplied} can continue them. */
     default boolean endsAt(int partition, ReplicaVersion version) {
         return !isEnabled();

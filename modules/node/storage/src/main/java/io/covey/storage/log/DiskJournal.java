@@ -137,6 +137,16 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
     }
 
     @Override
+    public boolean resume(int partition, ReplicaVersion recovered) {
+        PartitionFiles files = filesOf[partition];
+        if (files.isLeftOver() && !files.needsSnapshot()) {
+            files.advanceTo(recovered.version(), recovered.owner());
+            files.setUnmarkedChunks(true);
+        }
+        return endsAt(partition, recovered);
+    }
+
+    @Override
     public void addReplayCost(int partition, long nanos) {
         filesOf[partition].replayCost().add(nanos);
     }

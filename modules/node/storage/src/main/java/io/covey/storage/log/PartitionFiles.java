@@ -85,6 +85,10 @@ public final class PartitionFiles {
         return snapshotBytes > 0 || leftOver;
     }
 
+    boolean isLeftOver() {
+        return leftOver;
+    }
+
     boolean isInUse() {
         return inUse;
     }

@@ -26,6 +26,7 @@ import io.covey.storage.format.SnapshotFile;
 import io.covey.storage.log.SegmentLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -54,6 +55,11 @@ public final class Recovery implements LogReader.Visitor {
      * different moments, so together they can hold far more payloads than the node ever did.
      */
     private static final int LOADED_EARLY_BYTES_MAX = 1 << 20;
+
+    /** A replica keeps its last batches for other disks, up to this fraction of its snapshot or the minimum. */
+    private static final int SNAPSHOT_BYTES_PER_KEPT_BYTE = 8;
+
+    private static final int KEPT_BYTES_MIN = 32 << 10;
 
     private final Disk disk;
     private final ChunkStore chunks;
@@ -88,6 +94,8 @@ public final class Recovery implements LogReader.Visitor {
         /** Takes the place of the bucket while its decoding is deferred. */
         private @Nullable EncodedReplica encoded;
 
+        private final ArrayDeque<AppliedBatch> lastBatches = new ArrayDeque<>();
+        private long lastBatchesBytes;
         private boolean upgraded;
         private long replayNanos;
         private @Nullable SnapshotFile snapshot;
@@ -106,6 +114,14 @@ public final class Recovery implements LogReader.Visitor {
 
         /** Why records may be missing. Reset to null if a later record proves that none are. */
         private @Nullable String suspectedDamage;
+
+        void keep(AppliedBatch batch) {
+            lastBatches.add(batch);
+            lastBatchesBytes += batch.sizeBytes();
+            while (lastBatchesBytes > Math.max(KEPT_BYTES_MIN, snapshotBytes / SNAPSHOT_BYTES_PER_KEPT_BYTE)) {
+                lastBatchesBytes -= lastBatches.remove().sizeBytes();
+            }
+        }
 
         @Nullable
         ReplicaVersion version() {
@@ -380,6 +396,7 @@ public final class Recovery implements LogReader.Visitor {
         boolean follows = reached.precedes(step) && (defer(partition, next) || replay(number, partition, next));
         if (partition.damage == null && follows) {
             partition.suspectedDamage = null;
+            partition.keep(next);
         } else if (partition.damage == null) {
             partition.damage = "records between " + reached.version() + " and " + step.before() + " are missing";
         }
@@ -443,7 +460,13 @@ public final class Recovery implements LogReader.Visitor {
     public RecoveredReplica copy(int partition) {
         PartitionState recovered = partitions[partition];
         String damage = recovered.damage == null ? recovered.suspectedDamage : recovered.damage;
-        return new RecoveredReplica(partition, recovered.bucket, recovered.encoded, damage, recovered.replayNanos);
+        return new RecoveredReplica(
+                partition,
+                recovered.bucket,
+                recovered.encoded,
+                damage,
+                recovered.replayNanos,
+                List.copyOf(recovered.lastBatches));
     }
 
     List<StorageDamage> faults() {
@@ -518,6 +541,7 @@ public final class Recovery implements LogReader.Visitor {
         for (PartitionState partition : partitions) {
             partition.bucket = null;
             partition.encoded = null;
+            partition.lastBatches.clear();
         }
     }
 

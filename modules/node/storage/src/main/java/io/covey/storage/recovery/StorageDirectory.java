@@ -32,6 +32,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -507,6 +508,18 @@ public final class StorageDirectory {
     public void recordAgreed(long size) {
         if (size != identity.agreed()) {
             changeIdentity(before -> before.agreedOn(size));
+        }
+    }
+
+    /** Returns {@link NodeIdentity#backupCount}. */
+    public OptionalInt backupCount() {
+        return identity.backupCount() < 0 ? OptionalInt.empty() : OptionalInt.of(identity.backupCount());
+    }
+
+    /** Persists {@link NodeIdentity#backupCount}, and blocks until it is synced. */
+    public void recordBackupCount(int count) {
+        if (count != identity.backupCount()) {
+            changeIdentity(before -> before.withBackupCount(count));
         }
     }
 

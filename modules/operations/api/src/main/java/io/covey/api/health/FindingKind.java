@@ -7,7 +7,7 @@ import java.util.Locale;
 
 /** The kinds of {@link HealthFinding}, with their usual severity and remedy. Causes come before their effects. */
 public enum FindingKind {
-    QUORUM_LOST(CRITICAL, "Start the nodes that are down, or repair the network."),
+    QUORUM_LOST(CRITICAL, "Start any node whose process has stopped. If all are running, repair the network."),
     PARTITIONS_LOST(CRITICAL, "Start the nodes that are down, with their disks."),
     NODE_AWAITED(
             CRITICAL,
@@ -22,7 +22,9 @@ public enum FindingKind {
     FILES_DAMAGED(
             WARNING,
             "Check the node's disk and log. Without another replica, restore a backup or accept the loss with storage.recovery=salvage."),
-    NODE_DOWN(CRITICAL, "Start it. Only if it is permanently lost, remove it with `covey remove-node`."),
+    NODE_DOWN(
+            CRITICAL,
+            "If its process is running, check its log and its network. Otherwise start it, or remove it with `covey remove-node` if it is permanently lost."),
     NODE_NOT_READY(CRITICAL, "Check its log and /health/ready."),
     CLIENTS_STALLED(CRITICAL, "If no other finding names a node, check the CPU and disk load of all nodes."),
     CERTIFICATE_EXPIRED(CRITICAL, "Renew it; the node reloads the files. Until then, stop no node."),

@@ -58,7 +58,9 @@ record RolloutRules(InstalledRelease installed, PodSettings next, boolean promot
     }
 
     private void checkEqualSettings(PodSettings member) {
-        requireEqual(member, ClusterKeys.BACKUP_COUNT, STOP);
+        if (!next.setting(ClusterKeys.BACKUP_COUNT).equals("auto")) { // which adopts the running nodes' count
+            requireEqual(member, ClusterKeys.BACKUP_COUNT, STOP);
+        }
         requireEqual(member, ClusterKeys.LEASE, STOP);
         requireEqual(member, ClusterKeys.PARTITIONS, RESTORE);
         requireEqual(member, ClusterKeys.NAME, RESTORE);

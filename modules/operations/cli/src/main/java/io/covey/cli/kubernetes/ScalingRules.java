@@ -45,7 +45,8 @@ record ScalingRules(
                 .mapToInt(member -> member.number(ClusterKeys.MINIMUM_MEMBERS))
                 .max()
                 .orElse(0);
-        int step = Math.max(1, next.number(ClusterKeys.BACKUP_COUNT));
+        String backups = next.setting(ClusterKeys.BACKUP_COUNT);
+        int step = backups.equals("auto") ? 1 : Math.max(1, Integer.parseInt(backups));
         boolean mayLeaveTogether = members.stream().allMatch(PodSettings::waitsForDrain)
                 && !installed.isUpdating()
                 && next.watchesReplicas()

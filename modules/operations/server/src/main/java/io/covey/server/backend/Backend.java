@@ -191,4 +191,9 @@ public interface Backend {
     default @Nullable ExclusionMonitor exclusion() {
         return null;
     }
+
+    /** Returns the size of the batches that this node keeps on disk for other nodes. */
+    default long tailBytes() {
+        return 0;
+    }
 }

@@ -227,6 +227,12 @@ public final class ClusterBackend implements Backend {
     }
 
     @Override
+    public long tailBytes() {
+        ClusterNode running = member;
+        return running == null ? 0 : running.tailBytes();
+    }
+
+    @Override
     public long replicasReceived(ReplicaTransfers.Kind kind) {
         ClusterNode running = member;
         return running == null ? 0 : running.replicasReceived(kind);

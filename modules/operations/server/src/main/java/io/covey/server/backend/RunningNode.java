@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class RunningNode implements Sessions, RunningBroker, TraceSource {
     private static final String NOT_SERVING = "this node is currently not serving";
 
-    private final int minimumMembers;
+    private final int initialQuorum;
     private final Consumer<@Nullable QueueObserver> buckets;
     private final LongSupplier clusterMillis;
     private volatile @Nullable Node node;
@@ -39,8 +39,8 @@ public final class RunningNode implements Sessions, RunningBroker, TraceSource {
      * @param buckets installs the observer of message events in this node's buckets
      * @param clusterMillis the cluster clock
      */
-    public RunningNode(int minimumMembers, Consumer<@Nullable QueueObserver> buckets, LongSupplier clusterMillis) {
-        this.minimumMembers = minimumMembers;
+    public RunningNode(int initialQuorum, Consumer<@Nullable QueueObserver> buckets, LongSupplier clusterMillis) {
+        this.initialQuorum = initialQuorum;
         this.buckets = buckets;
         this.clusterMillis = clusterMillis;
     }
@@ -117,7 +117,8 @@ public final class RunningNode implements Sessions, RunningBroker, TraceSource {
 
     public int membersNeeded() {
         Node current = node;
-        return Math.max(current == null ? 0 : current.state().membersNeeded(), minimumMembers);
+        int needed = current == null ? 0 : current.state().membersNeeded();
+        return needed > 0 ? needed : initialQuorum;
     }
 
     /** Returns the agreed cluster size, including nodes that are down; 0 before it is known. */

@@ -73,6 +73,7 @@ public final class NodeStatistics {
         for (ReplicaTransfers.Kind kind : ReplicaTransfers.Kind.values()) {
             metrics.addReplicasReceived(kind.name().toLowerCase(Locale.ROOT), () -> backend.replicasReceived(kind));
         }
+        metrics.addTails(backend::tailBytes);
         metrics.addCluster(running::members, running::membersNeeded, running::routes);
         metrics.addHealth(health);
         metrics.addSelfTestDelay(readinessProbe::silentSeconds);

@@ -187,6 +187,13 @@ public final class OwnFindings {
                         .withCause(operation));
             }
         }
+        int stalls = work.recentDiskStalls();
+        if (stalls > 0 && status.own() == null) {
+            found.add(FindingKind.DISK_STALLED
+                    .of(name, "the disk of " + name + " has stalled " + stalls + " times in the last minute")
+                    .withCause("intermittent")
+                    .withCount(stalls));
+        }
         long millis = Math.max(work.batchMillis(), work.taskMillis());
         if (millis >= STALLED_MILLIS && status.own() == null) {
             found.add(FindingKind.CLIENTS_STALLED.of(

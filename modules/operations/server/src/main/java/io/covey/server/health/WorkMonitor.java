@@ -6,6 +6,7 @@ import io.covey.cluster.exclusion.ExclusionMonitor;
 import io.covey.control.EventLoop;
 import io.covey.exclusion.Degradation;
 import io.covey.exclusion.ExclusionProtocol;
+import io.covey.exclusion.RecurringFault;
 import io.covey.exclusion.Symptom;
 import io.covey.exclusion.Vitals;
 import io.covey.exclusion.Vitals.Flag;
@@ -74,6 +75,7 @@ public final class WorkMonitor implements AutoCloseable {
     private final List<ThreadProbe> loops = new ArrayList<>();
     private final List<ThreadProbe> partitionThreads = new ArrayList<>();
     private final Symptom stalled = Symptom.ofStall();
+    private final RecurringFault diskStalls = new RecurringFault();
     private long tickNanos = System.nanoTime();
     private long cpuNanos;
     private final Deque<Long> slowestDiskMillis = new ArrayDeque<>();
@@ -81,6 +83,7 @@ public final class WorkMonitor implements AutoCloseable {
     private volatile Vitals vitals = Vitals.STARTING;
     private volatile @Nullable Degradation persistentFault;
     private volatile long taskMillis;
+    private volatile int recentDiskStalls;
 
     public WorkMonitor(
             Backend backend, RunningNode running, @Nullable StorageSettings storage, BooleanSupplier excludesDegraded) {
@@ -156,6 +159,8 @@ public final class WorkMonitor implements AutoCloseable {
                 .min(Comparator.naturalOrder())
                 .orElse(null);
         stalled.sample(fault != null);
+        recentDiskStalls =
+                diskStalls.sample(fault == Degradation.DISK_STALLED, TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
         if (fault != null || !stalled.isPersistent()) {
             persistentFault = stalled.isPersistent() ? fault : null;
         }
@@ -166,7 +171,7 @@ public final class WorkMonitor implements AutoCloseable {
             case BUSY -> busy;
             case SATURATED -> resources.isSaturated();
             case DISABLED -> !excludesDegraded.getAsBoolean();
-            case VOTER, LACKS_DATA -> false; // the cluster adds these
+            case VOTER, LACKS_DATA, FORMED -> false; // the cluster adds these
         });
         vitals = new Vitals(
                 fault, flags, sampleSlowestDiskMillis(), resources.storedBytes(), resources.freeBytes(), new BitSet());
@@ -225,6 +230,11 @@ public final class WorkMonitor implements AutoCloseable {
     @Nullable
     Degradation persistentFault() {
         return persistentFault;
+    }
+
+    /** Returns how often the disk has stalled in the last minute, or 0 if that is rare. */
+    int recentDiskStalls() {
+        return recentDiskStalls;
     }
 
     /** Returns the longest wait of a task for an event loop or a partition thread. */

@@ -3,6 +3,7 @@ package io.covey.server.settings;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.cluster.ClusterSettings;
+import io.covey.cluster.membership.BackupCount;
 import io.covey.config.ClusterKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
@@ -55,7 +56,7 @@ public final class ClusterReader {
                         + ") is not allowed in a cluster; expected " + (value.isEmpty() ? "a name" : "1 to 65535"));
             }
         }
-        int backups = configuration.get(ClusterKeys.BACKUP_COUNT);
+
         try {
             return new ClusterSettings(
                             configuration.get(ClusterKeys.NAME),
@@ -67,7 +68,11 @@ public final class ClusterReader {
                                     members,
                                     expectedMembers(configuration),
                                     configuration.get(ClusterKeys.MINIMUM_MEMBERS)),
-                            new ClusterSettings.Buckets(partitions, backups, backups, buckets),
+                            new ClusterSettings.Buckets(
+                                    partitions,
+                                    backupCount(configuration),
+                                    isBackupCountAutomatic(configuration),
+                                    buckets),
                             ClusterSettings.Timing.DEFAULT.withLease(configuration.millis(ClusterKeys.LEASE)),
                             secret(configuration),
                             EventBusCertificate.of(configuration))
@@ -78,6 +83,20 @@ public final class ClusterReader {
         } catch (IllegalArgumentException notAllowed) {
             throw new ConfigurationException("cluster: " + notAllowed.getMessage());
         }
+    }
+
+    private static boolean isBackupCountAutomatic(Configuration configuration) {
+        return configuration.get(ClusterKeys.BACKUP_COUNT).equals("auto");
+    }
+
+    /** Returns the configured backup count, or the one with which this node would form a new cluster. */
+    static int backupCount(Configuration configuration) {
+        if (!isBackupCountAutomatic(configuration)) {
+            return Integer.parseInt(configuration.get(ClusterKeys.BACKUP_COUNT));
+        }
+        return formatLimit(configuration) < FormatVersion.MAJORITY_WRITES
+                ? BackupCount.OF_RELEASE_0_5
+                : BackupCount.OF_NEW_CLUSTER;
     }
 
     /** Returns the newest format version that this node may write. It applies to a standalone node too. */

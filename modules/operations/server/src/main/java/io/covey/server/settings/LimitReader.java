@@ -278,7 +278,7 @@ public final class LimitReader {
     }
 
     public static SpillSettings spill(Configuration configuration) {
-        int replicas = configuration.get(ClusterKeys.ENABLED) ? configuration.get(ClusterKeys.BACKUP_COUNT) + 1 : 1;
+        int replicas = configuration.get(ClusterKeys.ENABLED) ? ClusterReader.backupCount(configuration) + 1 : 1;
         return SpillSettings.builder()
                 .enabled(spills(configuration))
                 .diskBytesMax(configuration.get(StorageKeys.MAX_SIZE))

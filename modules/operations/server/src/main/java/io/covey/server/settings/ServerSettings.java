@@ -249,8 +249,7 @@ public record ServerSettings(
         }
         int members = ClusterReader.expectedMembers(configuration);
         int minimum = configuration.get(ClusterKeys.MINIMUM_MEMBERS);
-        NodeSettings clustered = NodeSettings.clustered(members, minimum > 0 ? minimum : members / 2 + 1)
-                .with(session);
+        NodeSettings clustered = NodeSettings.clustered(members, minimum).with(session);
         return withTimings(clustered, configuration);
     }
 

@@ -10,9 +10,11 @@ import io.covey.bucket.command.SessionSelection;
 import io.covey.bucket.deadletter.DeadLetterBudget;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
+import io.covey.bucket.model.QueueOverflow;
 import io.covey.protocol.packet.Publish;
 import io.covey.testkit.check.History.InvariantViolated;
 import io.covey.testkit.client.JobWorker.Outcome;
+import io.covey.testkit.scenario.Scenario;
 import io.covey.testkit.scenario.Tampering;
 import io.covey.testkit.time.EventQueue;
 import java.nio.charset.StandardCharsets;
@@ -51,9 +53,12 @@ public final class SimulatedBacklog implements SimulatedFeature, DeadLetterBudge
         }
     }
 
-    /** Returns whether a run has such a group. */
-    public static boolean isPartOf(long seed, Tampering tampering) {
-        return tampering == Tampering.NONE ? Math.floorMod(seed, 20) == 11 : tampering == Tampering.BACKLOG_LOST;
+    /** Returns whether a run has such a group. A small queue that drops messages would drop its jobs too. */
+    public static boolean isPartOf(long seed, Scenario scenario, Tampering tampering) {
+        boolean drops = scenario.overflow() != QueueOverflow.REFUSE;
+        return tampering == Tampering.NONE
+                ? Math.floorMod(seed, 20) == 11 && !drops
+                : tampering == Tampering.BACKLOG_LOST;
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.covey.testkit.cluster;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.batch.AppliedBatch;
 import io.covey.bucket.batch.Batch;
-import io.covey.bucket.batch.RecentBatches;
 import io.covey.bucket.batch.ReplicaPosition;
 import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.bucket.batch.ReplicationStep;

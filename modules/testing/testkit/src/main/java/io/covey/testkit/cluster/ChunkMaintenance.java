@@ -59,7 +59,7 @@ final class ChunkMaintenance {
     /** Returns whether all replicas in this member's table respond, have equal versions, and have their chunks. */
     boolean areReplicasComplete() {
         List<Long> holders = member.table().of(partition);
-        Bucket owned = holders.size() > grid.backups()
+        Bucket owned = holders.size() > grid.backupsRequired()
                 ? grid.known(holders.get(0)).replicas.get(partition)
                 : null;
         return owned != null && holders.stream().map(grid::known).allMatch(holder -> isComplete(holder, owned));

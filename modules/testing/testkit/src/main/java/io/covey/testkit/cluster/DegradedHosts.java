@@ -12,13 +12,13 @@ import java.util.stream.IntStream;
 final class DegradedHosts {
     static final long FAULT_MILLIS = 20_000;
 
-    private static final long PROGRESS_MILLIS = 15_000;
+    static final long PROGRESS_MILLIS = 15_000;
     private static final long POLL_MICROS = 100_000;
 
     /** {@link InFlightBatches} reports responsive buckets this long after the last failure. */
-    private static final long OBSERVATION_MILLIS = 1_000;
+    static final long OBSERVATION_MILLIS = 1_000;
 
-    private enum Fault {
+    enum Fault {
         DISK_HANGS,
         DISK_FULL,
         LINK_CUT,
@@ -48,7 +48,14 @@ final class DegradedHosts {
         Fault fault = Fault.values()[(int) events.between(0, Fault.values().length - 1)];
         int host = victim.process.host();
         int peer = fault == Fault.LINK_CUT ? (host + (int) events.between(1, hosts.count() - 1)) % hosts.count() : host;
-        long endMicros = events.nowMicros() + FAULT_MILLIS * 1_000;
+        apply(fault, victim, peer, FAULT_MILLIS);
+        awaitProgress(host, peer, events.nowMillis() + PROGRESS_MILLIS + OBSERVATION_MILLIS);
+    }
+
+    /** @param peer the other end of a cut link */
+    void apply(Fault fault, GridMember victim, int peer, long faultMillis) {
+        int host = victim.process.host();
+        long endMicros = events.nowMicros() + faultMillis * 1_000;
         note.accept(events.nowMillis() + " ms: host " + host + " is degraded: " + fault
                 + (peer == host ? "" : " to host " + peer));
         hosts.grid().useRealHeartbeatLimit();
@@ -64,12 +71,11 @@ final class DegradedHosts {
         });
         if (fault == Fault.DISK_HANGS || fault == Fault.DISK_FULL) {
             victim.diskFault = fault == Fault.DISK_FULL ? Degradation.DISK_FULL : Degradation.DISK_STALLED;
-            events.after(FAULT_MILLIS * 1_000, () -> victim.diskFault = null);
+            events.after(faultMillis * 1_000, () -> victim.diskFault = null);
         }
-        for (long millis = 0; fault == Fault.STARVED && millis < FAULT_MILLIS; millis += 2_000) {
+        for (long millis = 0; fault == Fault.STARVED && millis < faultMillis; millis += 2_000) {
             events.after(millis * 1_000, () -> hosts.freeze(host, 1_800));
         }
-        awaitProgress(host, peer, events.nowMillis() + PROGRESS_MILLIS + OBSERVATION_MILLIS);
     }
 
     private void awaitProgress(int host, int peer, long deadlineMillis) {

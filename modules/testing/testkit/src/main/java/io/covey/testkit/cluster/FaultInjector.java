@@ -92,9 +92,16 @@ public final class FaultInjector {
     public void addDegradedHost() {
         if (!scenario.has(Scenario.Feature.SLOW_BACKUPS)
                 && !scenario.hasTwoSplits()
-                && scenario.hosts() > scenario.backups() + 1) {
+                && scenario.hosts() > scenario.backupsRequired() + 1) {
             degraded = new DegradedHosts(events, network, hosts, note);
         }
+    }
+
+    /** Runs one pair of events instead of {@link #start}. Call it before the hosts start. */
+    public void startPair(EventPair pair) {
+        over = true;
+        quietAfter(PairedEvents.MILLIS);
+        new PairedEvents(events, network, hosts, note).start(pair);
     }
 
     /** Stops injecting faults. */
@@ -187,7 +194,7 @@ public final class FaultInjector {
             stop(host);
         } else {
             injectFault(host);
-            if (scenario.backups() > 1 && events.chance(0.5)) {
+            if (scenario.backups() > 1 && scenario.hosts() > 4 && events.chance(0.5)) {
                 int other = (host + (int) events.between(1, hosts.count() - 1)) % hosts.count();
                 events.after(events.between(0, 2_000_000), () -> {
                     if (hosts.member(other) != null && !ownerIsolated) {

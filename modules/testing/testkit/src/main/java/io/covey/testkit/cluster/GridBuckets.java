@@ -331,7 +331,7 @@ final class GridBuckets {
 
     /** Returns whether this replica of a lost bucket is the newest overall, not just the newest offered so far. */
     private boolean isNewest(GridMember owner, int partition, Bucket merging) {
-        if (owner.view.size() < grid.machines() - grid.backups()) {
+        if (owner.view.size() < grid.machines() - grid.backupsRequired()) {
             return false;
         }
         return owner.view.stream()

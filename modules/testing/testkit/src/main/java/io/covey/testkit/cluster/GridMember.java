@@ -299,4 +299,9 @@ final class GridMember {
     static RouteTableWriter emptyRoutes() {
         return new RouteTableWriter(new RouteHashing(1, 2, 48));
     }
+
+    /** Returns whether its partition threads hang, which a joining member needs in order to read the cluster map. */
+    boolean blocksJoins() {
+        return diskFault == Degradation.DISK_STALLED;
+    }
 }

@@ -39,4 +39,9 @@ final class InFlightBatches {
         return now - failedMicros > RETRY_MICROS_MAX
                 && waiting.values().stream().allMatch(begun -> now - begun.micros < PROMPT_MICROS);
     }
+
+    /** Forgets the batches of a host that is frozen, and therefore never sees their results. */
+    void forget(int host) {
+        waiting.values().removeIf(begun -> begun.by.host() == host);
+    }
 }

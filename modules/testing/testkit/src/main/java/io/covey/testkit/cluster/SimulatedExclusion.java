@@ -93,7 +93,7 @@ final class SimulatedExclusion {
                     members.map(each -> new MemberList.Entry(idOf(each.id()), "host " + each.process.host(), true))
                             .toList(),
                     hosts.count(),
-                    Math.max(grid.rejoinRule.quorum(), grid.backups() + 1),
+                    Math.max(grid.rejoinRule.quorum(), grid.backupsRequired() + 1),
                     grid.partitions());
         }
 
@@ -101,6 +101,9 @@ final class SimulatedExclusion {
             Set<Flag> flags = EnumSet.of(Flag.BUS_READY);
             if (member.node().state().holdsLease(events.nowMillis()) && !member.leaving) {
                 flags.add(Flag.VOTER);
+            }
+            if (member.isJoined() && member.hasMerged()) {
+                flags.add(Flag.FORMED);
             }
             BitSet complete = new BitSet();
             for (int partition = 0; member.isJoined() && partition < grid.partitions(); partition++) {

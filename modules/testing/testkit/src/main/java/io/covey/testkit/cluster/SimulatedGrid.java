@@ -74,6 +74,7 @@ public final class SimulatedGrid {
     private final SimulatedNetwork network;
     private final int partitions;
     private final int backups;
+    private final int backupsRequired;
     private final BucketLimits limits;
     private long loggedMessages;
     private final Host host;
@@ -96,8 +97,9 @@ public final class SimulatedGrid {
         this.network = network;
         this.partitions = partitions;
         this.backups = scenario.backups();
+        this.backupsRequired = scenario.backupsRequired();
         this.limits = scenario.limits();
-        this.rejoinRule = RejoinRule.of(scenario.hosts(), scenario.hosts() / 2 + 1, backups);
+        this.rejoinRule = RejoinRule.of(scenario.hosts(), scenario.hosts() / 2 + 1, backupsRequired);
         this.host = host;
         this.lineage = lineage;
         this.releases = new SimulatedReleases(scenario.hosts());
@@ -112,6 +114,10 @@ public final class SimulatedGrid {
 
     int backups() {
         return backups;
+    }
+
+    int backupsRequired() {
+        return backupsRequired;
     }
 
     /** Counts the receivers that the broadcast logs have served in a batch. */
@@ -262,7 +268,7 @@ public final class SimulatedGrid {
 
     /** Makes a new process discover and join the cluster. */
     void join(GridMember newcomer) {
-        newcomer.abstains = rejoinRule.applies();
+        newcomer.abstains = rejoinRule.applies() || alive().stream().anyMatch(GridMember::blocksJoins);
         members.values().stream()
                 .filter(earlier -> earlier.process.host() == newcomer.process.host())
                 .forEach(earlier -> newcomer.lastQuorum = earlier.lastQuorum);
@@ -518,6 +524,9 @@ public final class SimulatedGrid {
 
     private void voteIfSafe(GridMember member) {
         if (!member.abstains || !member.isJoined() || member.merging || !member.hasCompared()) {
+            return;
+        }
+        if (member.view.stream().map(this::known).anyMatch(GridMember::blocksJoins)) {
             return;
         }
         List<GridMember> compared = member.view.stream()

@@ -148,6 +148,10 @@ public final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient
         booted = listener;
     }
 
+    void forgetBatchesOf(int host) {
+        calls.forget(host);
+    }
+
     boolean areBucketsResponsive() {
         return calls.areResponsive();
     }
@@ -336,7 +340,7 @@ public final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient
         return member != null
                 && expelled != null
                 && expelled.replicas.keySet().stream()
-                        .anyMatch(partition -> member.table().of(partition).size() > grid.backups());
+                        .anyMatch(partition -> member.table().of(partition).size() > grid.backupsRequired());
     }
 
     boolean isFrozen(int host) {

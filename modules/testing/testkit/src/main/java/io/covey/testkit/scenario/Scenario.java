@@ -147,6 +147,29 @@ public record Scenario(
         return new Scenario(hosts, backups, queueMessagesMax, overflow, features, spill, partitions, zones, drawn);
     }
 
+    /** Gives half of the seeds with fewer than five hosts three replicas. Uses its own random numbers. */
+    public Scenario withDefaultReplicas(long seed) {
+        return hosts < 5 && !has(Feature.GROWTH) && new SplittableRandom(seed * 31).nextBoolean()
+                ? resized(hosts, 2, partitions, zones)
+                : this;
+    }
+
+    /** Returns three hosts with three replicas, and optionally a fourth that has yet to join, without faults of their own. */
+    public Scenario forPair(boolean grows) {
+        Set<Feature> kept = EnumSet.noneOf(Feature.class);
+        kept.addAll(features);
+        kept.removeAll(Set.of(Feature.GROWTH, Feature.SLOW_BACKUPS, Feature.OWNERS_CUT_OFF));
+        if (grows) {
+            kept.add(Feature.GROWTH);
+        }
+        return new Scenario(grows ? 4 : 3, 2, queueMessagesMax, overflow, kept, spill, partitions, 0, audienceMin);
+    }
+
+    /** Returns the fewest backups with which an owner accepts a batch. */
+    public int backupsRequired() {
+        return (backups + 1) / 2;
+    }
+
     public int zoneOf(int host) {
         return host % zones;
     }

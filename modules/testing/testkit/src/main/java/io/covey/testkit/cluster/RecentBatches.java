@@ -1,22 +1,21 @@
-package io.covey.bucket.batch;
+package io.covey.testkit.cluster;
 
+import io.covey.bucket.batch.AppliedBatch;
+import io.covey.bucket.batch.ReplicaVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The <em>tail</em> of a replica: its latest batches, with which an older replica on another node catches up without a
- * full copy. Not part of the bucket's state. Confined to the partition's thread.
- */
-public final class RecentBatches {
+/** The model of a replica's tail: its latest batches, with which an older copy on another node catches up. */
+final class RecentBatches {
     /** The batches by the batch count of the version that they follow. A retry can fill a gap. */
     private final TreeMap<Long, AppliedBatch> batches = new TreeMap<>();
 
     private long bytes;
 
     /** Adds a batch that the replica has, and evicts the oldest ones beyond the limit. */
-    public void add(AppliedBatch applied, long bytesMax) {
+    void add(AppliedBatch applied, long bytesMax) {
         AppliedBatch replaced = batches.put(applied.step().before().number(), applied);
         bytes += applied.sizeBytes() - (replaced == null ? 0 : replaced.sizeBytes());
         while (bytes > bytesMax) {
@@ -25,7 +24,8 @@ public final class RecentBatches {
     }
 
     /** Returns the batches that lead from one state to another, or null if any is missing or the states have diverged. */
-    public @Nullable List<AppliedBatch> between(ReplicaVersion from, ReplicaVersion to) {
+    @Nullable
+    List<AppliedBatch> between(ReplicaVersion from, ReplicaVersion to) {
         List<AppliedBatch> tail = new ArrayList<>();
         ReplicaVersion reached = from;
         while (!reached.equals(to)) {
@@ -39,7 +39,7 @@ public final class RecentBatches {
         return tail;
     }
 
-    public void clear() {
+    void clear() {
         batches.clear();
         bytes = 0;
     }

@@ -1,0 +1,69 @@
+package io.covey.cluster.membership;
+
+import com.hazelcast.cluster.Member;
+import com.hazelcast.core.HazelcastInstance;
+import io.covey.cluster.ClusterMaps;
+import io.covey.cluster.ClusterSettings;
+import io.covey.cluster.ClusterStorage;
+import io.covey.cluster.MemberAttributes;
+import io.covey.grid.AttributeUpdate;
+import io.covey.grid.GridMember;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides a node's backup count. With {@code cluster.backup-count: auto}, that is the count of the running cluster, or
+ * else the one on the node's disk, or else that of a new cluster.
+ */
+public final class BackupCount {
+    public static final int OF_NEW_CLUSTER = 2;
+
+    /** The default of Covey 0.5, which did not record its count on disk. */
+    public static final int OF_RELEASE_0_5 = 1;
+
+    /** Member attribute: the count that the member uses. The other members see its value from before it joined. */
+    public static final String ATTRIBUTE = "covey.backup-count";
+
+    static final String KEY = "cluster.backup-count";
+
+    private static final Logger LOG = LoggerFactory.getLogger(BackupCount.class);
+
+    private BackupCount() {}
+
+    /** Returns the settings with which a node starts its member. */
+    public static ClusterSettings beforeJoin(ClusterSettings configured, ClusterStorage storage) {
+        return configured.buckets().isAutomatic() && !storage.formation().isEmpty()
+                ? configured.withBackupCount(storage.backupCount().orElse(OF_RELEASE_0_5))
+                : configured;
+    }
+
+    /** Adopts the oldest member's count unless one is configured. Call it before this member holds any replica. */
+    public static ClusterSettings afterJoin(ClusterSettings own, HazelcastInstance hazelcast, ClusterStorage storage) {
+        int count = own.buckets().isAutomatic()
+                ? ofOldest(hazelcast)
+                : own.buckets().backupCount();
+        if (count == own.buckets().backupCount()) {
+            return own;
+        }
+        if (!storage.formation().isEmpty()) {
+            LOG.warn(
+                    "the running cluster has another backup count than this node's disk, adopting it; from={} to={}",
+                    own.buckets().backupCount(),
+                    count);
+        }
+        GridMember.of(hazelcast).setBackupCount(ClusterMaps.BUCKETS, count);
+        AttributeUpdate.set(hazelcast.getCluster().getLocalMember(), ATTRIBUTE, Integer.toString(count));
+        return own.withBackupCount(count);
+    }
+
+    /** Returns the count of the cluster. Only the oldest member's own attribute is always current. */
+    static int ofOldest(HazelcastInstance hazelcast) {
+        Member oldest = hazelcast.getCluster().getMembers().iterator().next();
+        String count = oldest.getAttribute(ATTRIBUTE);
+        return Integer.parseInt(
+                count != null
+                        ? count
+                        : ClusterWideSettings.decode(oldest.getAttribute(MemberAttributes.COMMON))
+                                .getOrDefault(KEY, Integer.toString(OF_RELEASE_0_5)));
+    }
+}

@@ -1,0 +1,165 @@
+package io.covey.testkit.cluster;
+
+import io.covey.exclusion.Degradation;
+import io.covey.testkit.check.History;
+import io.covey.testkit.time.EventQueue;
+import io.covey.testkit.time.SimulatedNetwork;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/** Runs an {@link EventPair}, and checks that a healthy majority serves while the fault lasts [degraded progress]. */
+final class PairedEvents {
+    /** By this time the fault has ended. */
+    static final long MILLIS = 70_000;
+
+    private static final long FAULT_MILLIS = 50_000;
+    private static final long FIRST_MICROS = 3_000_000;
+
+    /** A stop that waits for the faulty host is killed after this time. */
+    private static final long STOP_MICROS_MAX = 8_000_000;
+
+    /** Long enough for an exclusion. */
+    private static final long DEGRADED_MICROS = 9_000_000;
+
+    private static final long POLL_MICROS = 100_000;
+
+    private final EventQueue events;
+    private final SimulatedNetwork network;
+    private final SimulatedHosts hosts;
+    private final DegradedHosts degraded;
+    private final Consumer<String> note;
+    private final int faulty;
+    private final int operated;
+    private boolean hasFault;
+
+    PairedEvents(EventQueue events, SimulatedNetwork network, SimulatedHosts hosts, Consumer<String> note) {
+        this.events = events;
+        this.network = network;
+        this.hosts = hosts;
+        this.note = note;
+        this.degraded = new DegradedHosts(events, network, hosts, note);
+        this.faulty = (int) events.between(0, 2);
+        this.operated = hosts.count() > 3 ? 3 : (faulty + (int) events.between(1, 2)) % 3;
+    }
+
+    void start(EventPair pair) {
+        events.after(FIRST_MICROS, () -> {
+            if (pair.faultFirst()) {
+                inject(pair.fault());
+            }
+            events.after(
+                    events.between(0, 3_000_000),
+                    () -> begin(pair.operation(), finish -> {
+                        inject(pair.fault());
+                        events.after(events.between(0, 2_000_000), () -> {
+                            finish.run();
+                            awaitMajority(events.nowMillis() + DegradedHosts.PROGRESS_MILLIS);
+                        });
+                    }));
+        });
+    }
+
+    /** Takes the operated host away, and passes on the step that brings it back. */
+    private void begin(EventPair.Operation operation, Consumer<Runnable> then) {
+        Runnable start = () -> hosts.join(operated);
+        switch (operation) {
+            case JOIN -> then.accept(start);
+            case START -> {
+                hosts.kill(operated);
+                then.accept(start);
+            }
+            case RESTART -> stop(() -> then.accept(start));
+            case READMISSION -> {
+                GridMember member = hosts.grid().alive().stream()
+                        .filter(each -> each.process.host() == operated)
+                        .findFirst()
+                        .orElseThrow();
+                note.accept(events.nowMillis() + " ms: the disk of host " + operated + " hangs");
+                member.diskFault = Degradation.DISK_STALLED;
+                events.after(DEGRADED_MICROS, () -> then.accept(() -> member.diskFault = null));
+            }
+        }
+    }
+
+    private void stop(Runnable then) {
+        boolean[] ended = new boolean[1];
+        Runnable once = () -> {
+            if (!ended[0]) {
+                ended[0] = true;
+                then.run();
+            }
+        };
+        hosts.stop(operated, once);
+        events.after(STOP_MICROS_MAX, () -> {
+            if (!ended[0]) {
+                hosts.kill(operated);
+                once.run();
+            }
+        });
+    }
+
+    private void inject(EventPair.Fault fault) {
+        if (hasFault) {
+            return;
+        }
+        hasFault = true;
+        switch (fault) {
+            case KILLED -> {
+                hosts.kill(faulty);
+                events.after(FAULT_MILLIS * 1_000, () -> hosts.join(faulty));
+            }
+            case FROZEN -> {
+                hosts.freeze(faulty, FAULT_MILLIS);
+                hosts.forgetBatchesOf(faulty);
+            }
+            case ISOLATED -> {
+                note.accept(events.nowMillis() + " ms: host " + faulty + " is isolated");
+                network.isolate(faulty);
+                events.after(FAULT_MILLIS * 1_000, network::heal);
+            }
+            default ->
+                degraded.apply(
+                        DegradedHosts.Fault.valueOf(fault.name()),
+                        hosts.grid().alive().stream()
+                                .filter(each -> each.process.host() == faulty)
+                                .findFirst()
+                                .orElseThrow(),
+                        faulty,
+                        FAULT_MILLIS);
+        }
+    }
+
+    /** Waits until the operated host, which may have been excluded, is a member together with another healthy one. */
+    private void awaitMajority(long deadlineMillis) {
+        GridMember member = hosts.member(operated);
+        if (member != null
+                && !member.merging
+                && member.view.stream()
+                        .map(hosts.grid()::known)
+                        .anyMatch(other -> other != member && other.process.host() != faulty)) {
+            awaitProgress(events.nowMillis() + DegradedHosts.PROGRESS_MILLIS + DegradedHosts.OBSERVATION_MILLIS);
+        } else if (events.nowMillis() > deadlineMillis) {
+            throw new History.InvariantViolated("[degraded progress] host " + operated + " does not join");
+        } else {
+            events.after(POLL_MICROS, () -> awaitMajority(deadlineMillis));
+        }
+    }
+
+    private void awaitProgress(long deadlineMillis) {
+        boolean serve = IntStream.range(0, hosts.count())
+                .filter(host -> host != faulty)
+                .mapToObj(hosts::member)
+                .allMatch(member -> member != null && member.node().state().serving());
+        // A fault needs a few seconds to show.
+        if (serve
+                && hosts.areBucketsResponsive()
+                && events.nowMillis() > deadlineMillis - DegradedHosts.PROGRESS_MILLIS / 2) {
+            return;
+        }
+        if (events.nowMillis() > deadlineMillis) {
+            throw new History.InvariantViolated(
+                    "[degraded progress] the healthy majority " + (serve ? "stalls" : "does not serve"));
+        }
+        events.after(POLL_MICROS, () -> awaitProgress(deadlineMillis));
+    }
+}
