@@ -25,7 +25,7 @@ final class HealthyCluster implements ParameterResolver {
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
         ClusterProcesses cluster = context.getRoot()
                 .getStore(ExtensionContext.Namespace.create(HealthyCluster.class))
-                .getOrComputeIfAbsent("cluster", key -> started(), ClusterProcesses.class);
+                .computeIfAbsent("cluster", key -> started(), ClusterProcesses.class);
         restartKilled(cluster);
         return cluster;
     }

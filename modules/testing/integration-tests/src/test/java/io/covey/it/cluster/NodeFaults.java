@@ -164,6 +164,12 @@ public final class NodeFaults implements AutoCloseable {
         new Thread(task, "starves a node").start();
     }
 
+    /** Ends the disk faults of one node. */
+    void healDisk(int node) {
+        Stream.of(Setting.WRITE_MILLIS, Setting.SYNC_MILLIS, Setting.READ_MILLIS, Setting.LOG_MILLIS, Setting.IS_FULL)
+                .forEach(each -> set(node, each, 0));
+    }
+
     /** Ends all faults. */
     public void heal() {
         healed = true;

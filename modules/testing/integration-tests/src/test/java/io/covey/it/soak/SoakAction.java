@@ -20,7 +20,7 @@ enum SoakAction {
     EDIT_RULE(SoakSinkActions::editRuleDuringOutage),
     RESTART(SoakNodeActions::restart),
     KILL(site -> SoakNodeActions.kill(site, 1)),
-    KILL_BACKUPS(site -> SoakNodeActions.kill(site, site.options.backups)),
+    KILL_BACKUPS(site -> SoakNodeActions.kill(site, site.options.toleratedFailures())),
     KILL_MAJORITY(site -> SoakNodeActions.kill(site, SoakNodeActions.majority(site))),
     KILL_ALL(site -> SoakNodeActions.kill(site, site.cluster.runningNodes().size())),
     POWER_CUT(site -> SoakNodeActions.cutPower(site, 1)),

@@ -30,7 +30,7 @@ final class SoakNodeActions {
 
     static void kill(SoakSite site, int count) throws IOException, InterruptedException {
         List<Integer> nodes = site.drawNodes(count);
-        site.ledger.setOutage(count > site.options.backups || count >= majority(site));
+        site.ledger.setOutage(count > site.options.toleratedFailures());
         site.cluster.kill(nodes);
         for (int node : nodes) {
             site.sleepBetween(0, 4_000 / count);
@@ -43,7 +43,7 @@ final class SoakNodeActions {
         int failing = Math.min(
                 count + site.random.nextInt(2), site.cluster.runningNodes().size());
         List<Integer> nodes = site.drawNodes(failing);
-        site.ledger.setOutage(failing > site.options.backups || failing >= majority(site));
+        site.ledger.setOutage(failing > site.options.toleratedFailures());
         site.cluster.kill(nodes);
         for (int node : nodes.subList(0, count)) {
             site.devices.get(node).cutPower();

@@ -54,7 +54,7 @@ final class SoakOptions {
     int nodes = 3;
 
     @Option(names = "--backups", paramLabel = "N", description = "cluster.backup-count (default: ${DEFAULT-VALUE})")
-    int backups = 1;
+    int backups = 2;
 
     @Option(names = "--heap", paramLabel = "MIB", description = "each node's heap (default: ${DEFAULT-VALUE})")
     int heapMib = 256;
@@ -75,10 +75,7 @@ final class SoakOptions {
     void validate(CommandLine line) {
         require(line, minutes >= 1, "--minutes must be at least 1");
         require(line, nodes >= 3 && nodes <= 15, "--nodes must be from 3 to 15");
-        require(
-                line,
-                backups >= 1 && 2 * backups < nodes,
-                "--backups must be at least 1, and less than half of --nodes");
+        require(line, backups >= 1 && backups < nodes, "--backups must be at least 1, and less than --nodes");
         require(line, heapMib >= 64, "--heap must be at least 64");
         require(line, volumeMib >= 256, "--volume must be at least 256");
         require(
@@ -109,5 +106,10 @@ final class SoakOptions {
 
     boolean hasDefaultStallTimeout() {
         return seed % 2 != 0;
+    }
+
+    /** Returns how many nodes can fail simultaneously without an outage. */
+    int toleratedFailures() {
+        return Math.min(backups, (nodes - 1) / 2);
     }
 }

@@ -1,0 +1,27 @@
+package io.covey.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.covey.testkit.cluster.EventPair;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Runs every pair of a fault and an operation. {@code -Dcovey.sim.first=SEED} chooses other seeds. */
+@Tag("search")
+class EventPairSimulationTest {
+    private static final long FIRST = Long.getLong("covey.sim.first", 1);
+
+    static List<EventPair> pairs() {
+        return EventPair.all();
+    }
+
+    @ParameterizedTest
+    @MethodSource("pairs")
+    void aHealthyMajorityServesAndNothingIsLost(EventPair pair) { // [degraded progress, durable before ack]
+        long seed = FIRST + pairs().indexOf(pair);
+
+        assertThat(new ClusterSimulation(seed, pair).run().acknowledged()).isPositive();
+    }
+}
