@@ -170,7 +170,7 @@ groups:
           severity: page
         annotations:
           summary: "{{ or $labels.pod $labels.instance }} has {{ $value }} under-replicated partitions"
-          description: "QoS 1 and 2 publishes to these partitions are not acknowledged, and another node failure may lose messages. Restart the missing nodes."
+          description: "QoS 1 and 2 publishes to these partitions may not be acknowledged, and another node failure may lose messages. Restart the missing nodes."
 
       - alert: CoveyZoneLossRisk
         expr: max by (namespace, job, risk) (covey_zone_loss_risk{job="covey"}) > 0

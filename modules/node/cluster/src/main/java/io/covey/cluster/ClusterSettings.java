@@ -123,6 +123,11 @@ public record ClusterSettings(
         public int backupsRequired() {
             return (backupCount + 1) / 2;
         }
+
+        /** Returns how many backups a batch needs at a format version. Covey 0.5 relies on all of them in a recovery. */
+        public int backupsForWrite(int formatVersion) {
+            return formatVersion < FormatVersion.MAJORITY_WRITES ? backupCount : backupsRequired();
+        }
     }
 
     /**
@@ -416,8 +421,8 @@ public record ClusterSettings(
     }
 
     /** Returns how many nodes a cluster of this size needs to serve: an owner also rejects batches without its backups. */
-    public int nodesNeededOf(int count) {
-        return Math.max(quorumOf(count), buckets.backupsRequired() + 1);
+    public int nodesNeededOf(int count, int formatVersion) {
+        return Math.max(quorumOf(count), buckets.backupsForWrite(formatVersion) + 1);
     }
 
     private static void require(boolean condition, String message) {

@@ -5,7 +5,6 @@ import io.covey.broker.Node;
 import io.covey.broker.memory.MemoryKind;
 import io.covey.broker.spi.Authenticator;
 import io.covey.broker.tenant.QueueSpace;
-import io.covey.cluster.ClusterSettings;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeLifecycle;
 import io.covey.local.QueueSpill;
@@ -189,12 +188,9 @@ final class IncarnationLoop implements Drain {
     }
 
     private void drain(Node current, @Nullable MqttListeners listeners) throws InterruptedException {
-        ClusterSettings cluster = node.settings.cluster();
-        int nodesMin = cluster == null
+        int nodesMin = node.settings.cluster() == null
                 ? 0
-                : Math.max(
-                        node.settings.node().membership().minimumMembers(),
-                        cluster.buckets().backupsRequired() + 1);
+                : node.settings.node().membership().minimumMembers();
         if (node.gracefulLeave.drain(
                 current, listeners, nodesMin, node.bridges()::suspend)) { // another node takes over the bridges
             node.health.listening(false);

@@ -172,7 +172,7 @@ public final class ExclusionMonitor {
                 self.getUuid(),
                 entries,
                 size,
-                settings.nodesNeededOf(size),
+                settings.nodesNeededOf(size, memberVitals.formatVersion()),
                 settings.buckets().partitionCount());
     }
 

@@ -9,7 +9,6 @@ import io.covey.exclusion.Degradation;
 import io.covey.exclusion.MemberList;
 import io.covey.exclusion.Vitals;
 import io.covey.exclusion.Vitals.Flag;
-import io.covey.storage.RecoveredReplica;
 import java.util.BitSet;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -50,6 +49,10 @@ public final class MemberVitals {
     int clusterSize(int configured) {
         int agreed = membership.agreedNodes();
         return Math.max(agreed > 0 ? agreed : configured, membership.nodeIds().size());
+    }
+
+    int formatVersion() {
+        return host.format().version();
     }
 
     /** Adds the member's state to the vitals of its process. */
@@ -96,7 +99,7 @@ public final class MemberVitals {
         completeAtMillis.keySet().forEach(complete::set);
         // A starting node restores these if no member has them.
         host.storage().copies().stream()
-                .filter(RecoveredReplica::isIntact)
+                .filter(copy -> copy.isIntact() && !host.storage().hasLeft())
                 .forEach(copy -> complete.set(copy.partition()));
         return complete;
     }

@@ -6,6 +6,7 @@ import io.covey.cluster.ClusterMaps;
 import io.covey.cluster.ClusterSettings;
 import io.covey.cluster.ClusterStorage;
 import io.covey.cluster.MemberAttributes;
+import io.covey.cluster.MemberNames;
 import io.covey.grid.AttributeUpdate;
 import io.covey.grid.GridMember;
 import org.slf4j.Logger;
@@ -24,6 +25,9 @@ public final class BackupCount {
     /** Member attribute: the count that the member uses. The other members see its value from before it joined. */
     public static final String ATTRIBUTE = "covey.backup-count";
 
+    /** Member attribute: whether that count {@linkplain #isProvisional(ClusterSettings, ClusterStorage) is provisional}. */
+    public static final String PROVISIONAL = "covey.backup-count-provisional";
+
     static final String KEY = "cluster.backup-count";
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupCount.class);
@@ -37,11 +41,48 @@ public final class BackupCount {
                 : configured;
     }
 
+    /** Returns whether a member's count is only that of a new cluster, which any other member's count overrides. */
+    public static boolean isProvisional(ClusterSettings settings, ClusterStorage storage) {
+        return settings.buckets().isAutomatic() && storage.formation().isEmpty();
+    }
+
+    private static boolean isProvisional(Member member) {
+        return Boolean.parseBoolean(member.getAttribute(PROVISIONAL));
+    }
+
+    /** Returns whether this member and the oldest one must have the same count. */
+    static boolean isSettled(HazelcastInstance hazelcast) {
+        return !isProvisional(oldest(hazelcast))
+                && !isProvisional(hazelcast.getCluster().getLocalMember());
+    }
+
+    /** Makes this member's count final. Call it when the cluster has formed. */
+    public static void settle(HazelcastInstance hazelcast) {
+        AttributeUpdate.set(hazelcast.getCluster().getLocalMember(), PROVISIONAL, "false");
+    }
+
+    /**
+     * Checks that no member overrides this member's provisional count. Call it until the cluster has formed.
+     *
+     * @return why this member must start again, or the empty string
+     */
+    public static String conflict(HazelcastInstance hazelcast) {
+        Member self = hazelcast.getCluster().getLocalMember();
+        return hazelcast.getCluster().getMembers().stream()
+                .filter(other -> isProvisional(self) && !isProvisional(other) && of(other) != of(self))
+                .map(other -> "this node has started as if the cluster were new, but " + KEY + " is " + of(other)
+                        + " on node " + MemberNames.of(other) + "; start this node again, and it adopts that number")
+                .findFirst()
+                .orElse("");
+    }
+
     /** Adopts the oldest member's count unless one is configured. Call it before this member holds any replica. */
     public static ClusterSettings afterJoin(ClusterSettings own, HazelcastInstance hazelcast, ClusterStorage storage) {
-        int count = own.buckets().isAutomatic()
-                ? ofOldest(hazelcast)
-                : own.buckets().backupCount();
+        if (!own.buckets().isAutomatic() || isProvisional(oldest(hazelcast))) {
+            return own;
+        }
+        settle(hazelcast);
+        int count = ofOldest(hazelcast);
         if (count == own.buckets().backupCount()) {
             return own;
         }
@@ -58,12 +99,19 @@ public final class BackupCount {
 
     /** Returns the count of the cluster. Only the oldest member's own attribute is always current. */
     static int ofOldest(HazelcastInstance hazelcast) {
-        Member oldest = hazelcast.getCluster().getMembers().iterator().next();
-        String count = oldest.getAttribute(ATTRIBUTE);
+        return of(oldest(hazelcast));
+    }
+
+    private static Member oldest(HazelcastInstance hazelcast) {
+        return hazelcast.getCluster().getMembers().iterator().next();
+    }
+
+    private static int of(Member member) {
+        String count = member.getAttribute(ATTRIBUTE);
         return Integer.parseInt(
                 count != null
                         ? count
-                        : ClusterWideSettings.decode(oldest.getAttribute(MemberAttributes.COMMON))
+                        : ClusterWideSettings.decode(member.getAttribute(MemberAttributes.COMMON))
                                 .getOrDefault(KEY, Integer.toString(OF_RELEASE_0_5)));
     }
 }

@@ -48,7 +48,9 @@ public record ClusterWideSettings(Map<String, String> values) {
         int own = settings.buckets().backupCount();
         int running = BackupCount.ofOldest(hazelcast);
         requireNone(
-                own == running ? null : BackupCount.KEY + " is " + own + " here and " + running,
+                own == running || !BackupCount.isSettled(hazelcast)
+                        ? null
+                        : BackupCount.KEY + " is " + own + " here and " + running,
                 members.iterator().next());
     }
 

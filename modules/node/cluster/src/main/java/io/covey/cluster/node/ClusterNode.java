@@ -160,7 +160,10 @@ public final class ClusterNode {
         host = new PartitionHost(own, incarnation, load, haltSwitch, storage);
         warnIfUnauthenticated(own);
         awaitNames(own);
-        hazelcast = join(own, HazelcastConfiguration.of(own, eventLoops, incarnation, nodeId, host));
+        Config config = HazelcastConfiguration.of(own, eventLoops, incarnation, nodeId, host);
+        config.getMemberAttributeConfig()
+                .setAttribute(BackupCount.PROVISIONAL, Boolean.toString(BackupCount.isProvisional(own, storage)));
+        hazelcast = join(own, config);
         settings = BackupCount.afterJoin(own, hazelcast, storage);
         host.setReplication(settings.buckets());
         host.joined(hazelcast);

@@ -80,12 +80,15 @@ public final class ActivateReplicaProcessor extends BucketProcessor<Boolean> {
         }
         BucketHolder own = new BucketHolder(recovered);
         boolean isWritten = host.catchUp(partition, own, missing.subList(first, missing.size()));
+        if (!wanted.equals(own.version())) {
+            return false; // a stale backup could be promoted, whereas a missing one is noticed
+        }
         if (holder == null) {
             entry.setValue(own);
         } else {
             holder.replace(own);
         }
-        return isWritten && wanted.equals(own.version());
+        return isWritten;
     }
 
     @Override

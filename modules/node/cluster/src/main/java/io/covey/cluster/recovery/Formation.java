@@ -14,6 +14,7 @@ import io.covey.cluster.MemberAttributes;
 import io.covey.cluster.MemberNames;
 import io.covey.cluster.RecoveryOverride;
 import io.covey.cluster.membership.AgreedSize;
+import io.covey.cluster.membership.BackupCount;
 import io.covey.cluster.membership.RemovedNodes;
 import io.covey.cluster.membership.ReplicaInventory;
 import io.covey.cluster.replication.HazelcastBuckets;
@@ -180,6 +181,10 @@ public final class Formation implements Runnable {
         try {
             directory.checkNode();
             Object mark = marks.get(ClusterMaps.FORMATION);
+            String conflict = BackupCount.conflict(hazelcast);
+            if (!conflict.isEmpty()) {
+                throw new ForeignDirectoryException(conflict);
+            }
             if (ClusterMaps.FORMED.equals(mark)) {
                 join();
                 return true;
@@ -323,6 +328,7 @@ public final class Formation implements Runnable {
         }
         inventories.forget(nodeId); // a later merge must not bring it, outdated, to members that plan a recovery
         storage.recordLeft(false);
+        BackupCount.settle(hazelcast);
         host.format().join(marks);
         adoptTime();
         List<Long> earlier =

@@ -340,6 +340,7 @@ public final class LostPartitionRecovery {
     private void recordIfCaughtUp(UUID self) throws InterruptedException {
         if (storage.mayLackWrites()
                 && counts()
+                && !buckets.member().getCluster().getLocalMember().isLiteMember()
                 && replicas.behind().isEmpty()
                 && recovered.poll().missing().isEmpty()) { // the replica check ignores a partition without a bucket
             storage.recordCaughtUp();

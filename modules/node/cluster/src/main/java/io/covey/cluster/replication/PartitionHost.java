@@ -10,7 +10,6 @@ import io.covey.bucket.batch.BatchOutcome;
 import io.covey.bucket.batch.BatchRejection;
 import io.covey.bucket.batch.ReplicationStep;
 import io.covey.bucket.model.BucketLimits;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.cluster.BucketHolder;
 import io.covey.cluster.ClusterFormat;
 import io.covey.cluster.ClusterSettings;
@@ -178,8 +177,12 @@ public final class PartitionHost {
         return replication.backupCount();
     }
 
-    /** Returns the fewest backups with which an owner accepts a batch. */
-    public int backupsRequired() {
+    /** Returns the fewest backups with which an owner accepts a batch at the cluster's format version. */
+    public int backupsForWrite() {
+        return replication.backupsForWrite(format.version());
+    }
+
+    private int backupsRequired() {
         return replication.backupsRequired();
     }
 
@@ -340,8 +343,7 @@ public final class PartitionHost {
      * [durable before ack]. After a failure, they may have any index.
      */
     private boolean isWritable(HazelcastInstance hazelcast, int partition) {
-        int needed = format.version() < FormatVersion.MAJORITY_WRITES ? backupCount() : backupsRequired();
-        return assignedBackups(here(hazelcast), partition) >= needed;
+        return assignedBackups(here(hazelcast), partition) >= backupsForWrite();
     }
 
     /** Returns whether every partition has an owner, and enough backups for a batch. */
@@ -413,10 +415,11 @@ public final class PartitionHost {
 
     /** Applies and logs batches that a replica has missed. Returns whether the log has taken them. Runs on the partition thread. */
     public boolean catchUp(int partition, BucketHolder holder, List<AppliedBatch> missed) {
+        boolean holds = true;
         for (AppliedBatch next : missed) {
-            BackupBatchOperation.holds(this, partition, holder, new EncodedBatch(next.batch()), next.step());
+            holds &= BackupBatchOperation.holds(this, partition, holder, new EncodedBatch(next.batch()), next.step());
         }
-        return missed.isEmpty() || flush();
+        return missed.isEmpty() || (flush() && holds);
     }
 
     /**

@@ -72,11 +72,16 @@ public final class ReplicaCheck {
     public int behindHere() {
         int behind = 0;
         for (int partition = 0; partition < confirmedHolders.length(); partition++) {
-            boolean known = missing.get(partition) == 0
-                    && confirmedHolders.get(partition) == host.holdersStamp(hazelcast, partition);
-            behind += !known && buckets.isOwnedHere(partition) ? 1 : 0;
+            behind += !isConfirmed(partition) && buckets.isOwnedHere(partition) ? 1 : 0;
         }
         return behind;
+    }
+
+    /** A member that starts to accept partitions makes room for another replica, before any holder changes. */
+    private boolean isConfirmed(int partition) {
+        return missing.get(partition) == 0
+                && confirmedHolders.get(partition) == host.holdersStamp(hazelcast, partition)
+                && host.allReplicasPresent(hazelcast, partition);
     }
 
     /** Returns the number of partitions with a replica on this member. */
@@ -96,7 +101,7 @@ public final class ReplicaCheck {
         List<PendingCheck> all = new ArrayList<>();
         for (int partition = 0; partition < confirmedHolders.length(); partition++) {
             long holders = host.holdersStamp(hazelcast, partition);
-            if (which.test(partition) && (confirmedHolders.get(partition) != holders || missing.get(partition) != 0)) {
+            if (which.test(partition) && !isConfirmed(partition)) {
                 all.add(new PendingCheck(
                         partition,
                         holders,
@@ -108,6 +113,7 @@ public final class ReplicaCheck {
         for (PendingCheck asked : all) {
             int answer = answer(asked.answer, limit);
             if (answer != SyncReplicaProcessor.UNASSIGNED
+                    && host.allReplicasPresent(hazelcast, asked.partition)
                     && host.holdersStamp(hazelcast, asked.partition) == asked.holders) {
                 // Waiting does not help a partition without a bucket, so it does not count as behind.
                 // LostPartitionRecovery

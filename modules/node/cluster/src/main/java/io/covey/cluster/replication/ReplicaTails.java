@@ -67,7 +67,9 @@ final class ReplicaTails {
         int assignment = locator.member().assignmentVersion(partition);
         if (assignment != state.assignment) {
             state.assignment = assignment;
-            record(partition);
+            if (host.storage().journal().isEnabled()) { // otherwise a node returns without a copy to continue
+                record(partition);
+            }
         }
         if (logged.isLarge()) {
             state.tail.addLarge(step, () -> logged.spliced(null), holder.bytes());
@@ -106,7 +108,8 @@ final class ReplicaTails {
 
     /** Deletes the files that no node needs, and all of them if the disk is full. Call it periodically. */
     void expire() {
-        boolean isNodeMissing = host.chunkExchange().layout().isDegraded();
+        boolean isNodeMissing = host.storage().journal().isEnabled()
+                && host.chunkExchange().layout().isDegraded();
         for (OfPartition each : partitions) {
             if (host.storage().isFull()
                     || (!isNodeMissing && System.nanoTime() - each.recordedSinceNanos > RECORDED_NANOS)) {

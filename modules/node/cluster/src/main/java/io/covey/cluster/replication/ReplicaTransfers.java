@@ -10,6 +10,7 @@ import io.covey.cluster.transfer.BucketTransfer;
 import io.covey.cluster.transfer.StreamedSnapshots;
 import io.covey.grid.GridMember;
 import io.covey.protocol.SplicedBytes;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -142,10 +143,14 @@ public final class ReplicaTransfers {
         ReplicaTails.Offer offer = migrating ? tails.takeOffer(partition) : null;
         SplicedBytes tail =
                 offer != null && offer.destination().equals(destination) ? tail(partition, bucket, offer.copy()) : null;
+        // Hazelcast removes the destination's replica first, so a stream that broke off would leave it without one.
+        boolean streams = migrating
+                && host.chunkExchange().replicas(Objects.requireNonNull(locator).member(), partition).stream()
+                        .noneMatch(each -> each.getUuid().equals(destination));
         if (tail != null) {
-            return tail;
+            return streams ? streamIfLarge(tail) : tail;
         }
-        return migrating && hasPosition(bucket) ? positionedForOneReceiver(bucket) : encode(bucket);
+        return streams && hasPosition(bucket) ? positionedForOneReceiver(bucket) : encode(bucket);
     }
 
     private SplicedBytes positionedForOneReceiver(Bucket bucket) {
@@ -155,8 +160,11 @@ public final class ReplicaTransfers {
 
     private @Nullable SplicedBytes tail(int partition, Bucket bucket, ReplicaVersion from) {
         ReplicaTail.Batches batches = tails.of(partition).between(from, bucket.replicaVersion());
-        SplicedBytes tail = batches == null ? null : ReplicaCodec.tail(partition, batches, bucket.position());
-        return tail != null && tail.length() > BucketHolder.LARGE_BYTES ? streamed.offer(tail) : tail;
+        return batches == null ? null : ReplicaCodec.tail(partition, batches, bucket.position());
+    }
+
+    private SplicedBytes streamIfLarge(SplicedBytes tail) {
+        return tail.length() > BucketHolder.LARGE_BYTES ? streamed.offer(tail) : tail;
     }
 
     /** Returns the replica that a result of {@link #encode} describes. */
@@ -196,7 +204,7 @@ public final class ReplicaTransfers {
             tails.expectMigration(partition);
             SplicedBytes tail = copy == null ? null : tail(partition, bucket, copy);
             if (tail != null) {
-                return tail.toByteArray();
+                return streamIfLarge(tail).toByteArray();
             }
             return hasPosition(bucket) ? positionedForOneReceiver(bucket).toByteArray() : NOTHING;
         });

@@ -130,9 +130,9 @@ public final class LayoutMonitor implements LayoutView {
         return table;
     }
 
-    /** Returns whether a majority remains without one node. */
+    /** Returns whether a majority, and the replicas that a write needs, remain without one node. */
     boolean hasSpareNode() {
-        return agreedNodes.getAsInt() > 2;
+        return agreedNodes.getAsInt() > Math.max(2, host.backupsForWrite() + 1);
     }
 
     private List<Member> staying() {

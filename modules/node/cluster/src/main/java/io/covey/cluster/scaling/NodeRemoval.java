@@ -8,6 +8,7 @@ import io.covey.cluster.ClusterSettings;
 import io.covey.cluster.MemberNames;
 import io.covey.cluster.membership.AgreedSize;
 import io.covey.cluster.recovery.LostPartitionRecovery;
+import io.covey.cluster.replication.PartitionHost;
 import io.covey.cluster.replication.ReplicaCheck;
 import java.io.IOException;
 import java.util.List;
@@ -94,7 +95,7 @@ public final class NodeRemoval {
         require(down.contains(node) || missing > down.size(), "it is not among the nodes that are down: " + down);
         // If more names are down than nodes are missing, a replacement has already taken a place.
         int after = missing >= down.size() ? size - 1 : size;
-        int needed = settings.buckets().backupsRequired() + 1;
+        int needed = PartitionHost.of(hazelcast).backupsForWrite() + 1;
         require(
                 members.size() >= needed,
                 members.size() + " nodes are running, and " + needed + " are needed for the replicas of a write");

@@ -25,6 +25,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +62,7 @@ public final class PartitionDrain {
     private final ReplicaCheck replicas;
     private final DataMemberPromotion promotion;
     private final int backupCount;
-    private final int backupsRequired;
+    private final IntSupplier backupsForWrite;
     private final ChunkStore chunks;
     private final ChunkExchange exchange;
     private @Nullable Thread running;
@@ -81,7 +82,7 @@ public final class PartitionDrain {
         this.nodeId = nodeId;
         this.replicas = replicas;
         this.backupCount = host.backupCount();
-        this.backupsRequired = host.backupsRequired();
+        this.backupsForWrite = host::backupsForWrite;
         this.chunks = host.spill().store();
         this.exchange = host.chunkExchange();
     }
@@ -107,7 +108,7 @@ public final class PartitionDrain {
      * Announces that this member is leaving, but only if enough others remain to take its partitions. Members that have
      * announced their own departure do not count. Blocks for up to half a minute.
      *
-     * @param remainingNodesMin how many other members must remain
+     * @param remainingNodesMin how many other members must remain, if that is more than a write needs
      * @return why this member must not leave, or the empty string if it may
      * @throws InterruptedException when interrupted
      */
@@ -123,10 +124,10 @@ public final class PartitionDrain {
                 int needed = others(false)
                         .filter(other -> !admitted.contains(id(other)))
                         .mapToInt(MemberAttributes::minimumMembers)
-                        .reduce(remainingNodesMin, Math::max);
+                        .reduce(Math.max(remainingNodesMin, backupsForWrite.getAsInt() + 1), Math::max);
                 if (left < needed) {
                     return "it would leave " + left + " nodes, and " + needed
-                            + " are needed (at least cluster.minimum-members, and a majority of the replication factor)";
+                            + " are needed (at least cluster.minimum-members, and the replicas that a write needs)";
                 }
                 if (admitted.contains(nodeId)) {
                     return "";
@@ -331,6 +332,6 @@ public final class PartitionDrain {
         long others = hazelcast.getCluster().getMembers().stream()
                 .filter(member -> !member.isLiteMember())
                 .count();
-        return others <= backupsRequired ? "" : replicas.behind();
+        return others <= backupsForWrite.getAsInt() ? "" : replicas.behind();
     }
 }

@@ -72,7 +72,12 @@ public final class StopSafety {
         if (!unsettled.isEmpty()) {
             return unsettled;
         }
-        return layout.hasSpareNode() ? describeReplicas() : "the other nodes would have no quorum";
+        if (layout.hasSpareNode()) {
+            return describeReplicas();
+        }
+        return host.backupsForWrite() > 1
+                ? "the other nodes would be too few for the replicas that a write needs"
+                : "the other nodes would have no quorum";
     }
 
     /** Returns a reason not to stop that can pass without a larger cluster, or the empty string. Does not block. */

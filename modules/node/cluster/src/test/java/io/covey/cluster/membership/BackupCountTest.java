@@ -99,6 +99,18 @@ class BackupCountTest {
     }
 
     @Test
+    void anEmptyDiskThatStartsFirstDoesNotChangeTheCount() {
+        TestMember.crashTogether(TestMember.startAll(ofOneBackup.subList(0, 2), this::start));
+        try (TestMember first = start(automatic(ofOneBackup.get(2)))) {
+            ofOneBackup.subList(0, 2).forEach(each -> members.add(start(automatic(each))));
+            first.await(() -> !first.halts.isEmpty());
+            assertThat(first.halts.element()).hasMessageContaining("cluster.backup-count is 1 on node");
+        }
+        members.forEach(TestMember::awaitFormed);
+        assertThirdNodeMakes(2);
+    }
+
+    @Test
     void aConfiguredCountRaisesItInAFullRestart() {
         TestMember.crashTogether(TestMember.startAll(ofOneBackup.subList(0, 2), this::start));
 

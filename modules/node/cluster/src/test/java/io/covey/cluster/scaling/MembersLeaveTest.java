@@ -393,8 +393,8 @@ class MembersLeaveTest {
                 .containsExactlyInAnyOrder(
                         "",
                         "it would leave 1 nodes, and 2 are needed (at least cluster.minimum-members, and"
-                                + "  a majority of the replication factor)");
-        assertThat(announced(cluster.members.get(0), 1)).isEmpty();
+                                + " the replicas that a write needs)");
+        assertThat(announced(cluster.members.get(0), 1)).contains("the replicas that a write needs");
     }
 
     /** A node that is needed until they are back can wait for them. */
