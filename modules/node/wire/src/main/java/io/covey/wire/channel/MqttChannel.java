@@ -794,12 +794,16 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
+        boolean hasFailed = outputLost;
         inactive = true;
         inputClosed = true;
         outputLost = true;
         decodePaused();
         if (hasUnprocessedInput()) {
             beginDrain();
+        } else if (hasFailed) { // Netty's epoll transport closes a socket that was reset, despite ALLOW_HALF_CLOSURE
+            leaving = true;
+            loop.closeThrottle().finish(this::lost);
         } else {
             lost();
         }

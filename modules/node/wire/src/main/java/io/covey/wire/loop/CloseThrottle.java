@@ -16,7 +16,7 @@ public final class CloseThrottle {
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.wire.CloseThrottle");
 
     private final VertxEventLoop loop;
-    private final ArrayDeque<Channel> waiting = new ArrayDeque<>(0);
+    private final ArrayDeque<Runnable> waiting = new ArrayDeque<>(0);
     private boolean resumeScheduled;
 
     CloseThrottle(VertxEventLoop loop) {
@@ -25,7 +25,12 @@ public final class CloseThrottle {
 
     /** Queues the channel to be closed in this or a later iteration. */
     public void leave(Channel channel) {
-        waiting.add(channel);
+        finish(() -> closeNow(channel));
+    }
+
+    /** Queues the end of a connection whose channel may be closed already. */
+    public void finish(Runnable end) {
+        waiting.add(end);
         if (!resumeScheduled) {
             resumeScheduled = true;
             loop.atEndOfTurn(this::closeSome);
@@ -34,7 +39,7 @@ public final class CloseThrottle {
 
     private void closeSome() {
         for (int i = 0; i < PER_TURN && !waiting.isEmpty(); i++) {
-            closeNow(waiting.remove());
+            waiting.remove().run();
         }
         resumeScheduled = !waiting.isEmpty();
         if (resumeScheduled) {
