@@ -86,6 +86,7 @@ class LogInSettingsTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
+            quoteCharacter = '`',
             value = {
                 "auth.chain=http | 'http' needs auth.http.url",
                 "auth.chain=ldap | expected a list of certificate, signature, jwt, password-file, sql, http",

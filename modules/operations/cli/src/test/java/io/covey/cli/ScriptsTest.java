@@ -187,7 +187,7 @@ class ScriptsTest {
                         new Ended(
                                 MISTAKE,
                                 "covey: the Java at '" + runtime
-                                        + "' has no compiler; install a JDK, such as Debian's openjdk-17-jdk-headless, or set JAVA_HOME\n"));
+                                        + "' has no compiler; install a JDK, such as Debian's openjdk-25-jdk-headless, or set JAVA_HOME\n"));
         Files.writeString(directory.resolve("java"), "Java version: 21.0.1, vendor: Any, runtime: " + runtime + "\n");
         assertThat(run(checkout.resolve("scripts/covey"), "build").told())
                 .startsWith("covey: Maven runs on Java 21 at")
@@ -245,7 +245,7 @@ class ScriptsTest {
                 .isEqualTo(new Ended(
                         MISTAKE,
                         "covey: Java was not found at '" + directory
-                                + "/no java/bin/java'; install version 17 or newer, or set JAVA_HOME\n"));
+                                + "/no java/bin/java'; install version 25 or newer, or set JAVA_HOME\n"));
     }
 
     @Test

@@ -216,8 +216,9 @@ class UpgradeTest {
 
     @Test
     void whatMustBeEqualOnAllNodesDoesNotChangeWhileTheyRun() {
-        install("{}");
+        install("config: {cluster: {backup-count: 1}}");
 
+        Chart.render("{}"); // the default adopts the running nodes' count
         assertThat(Chart.refusal("config: {cluster: {backup-count: 2}}"))
                 .contains("config.cluster.backup-count: the running nodes use 1, and a rolling upgrade cannot");
         assertThat(Chart.refusal("config: {cluster: {lease: 4000}}"))

@@ -2,7 +2,7 @@ package io.covey.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.covey.testkit.cluster.EventPair;
+import io.covey.testkit.scenario.EventPair;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -14,7 +14,6 @@ import io.covey.testkit.client.SimulatedFleet;
 import io.covey.testkit.client.SimulatedJobs;
 import io.covey.testkit.client.SimulatedReceipts;
 import io.covey.testkit.client.SimulatedTenants;
-import io.covey.testkit.cluster.EventPair;
 import io.covey.testkit.cluster.FaultInjector;
 import io.covey.testkit.cluster.SimulatedGrid;
 import io.covey.testkit.cluster.SimulatedHosts;
@@ -22,6 +21,7 @@ import io.covey.testkit.cluster.SimulatedReleases;
 import io.covey.testkit.cluster.SimulatedSpace;
 import io.covey.testkit.cluster.SpillCounts;
 import io.covey.testkit.scenario.ClusterShape;
+import io.covey.testkit.scenario.EventPair;
 import io.covey.testkit.scenario.Scenario;
 import io.covey.testkit.scenario.SimulationAddOn;
 import io.covey.testkit.scenario.SpillScenario;
@@ -102,7 +102,7 @@ public final class ClusterSimulation {
         this(shape, seed, tampering, null);
     }
 
-    /** Creates a run whose only faults are a pair of events. All its hosts have the newest release. */
+    /** Creates a run whose only faults are a pair of events. */
     public ClusterSimulation(long seed, EventPair pair) {
         this(ClusterShape.SMALL, seed, Tampering.NONE, pair);
     }

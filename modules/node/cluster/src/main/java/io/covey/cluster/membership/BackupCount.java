@@ -30,7 +30,7 @@ public final class BackupCount {
 
     static final String KEY = "cluster.backup-count";
 
-    private static final Logger LOG = LoggerFactory.getLogger(BackupCount.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.covey.cluster.BackupCount");
 
     private BackupCount() {}
 

@@ -44,6 +44,7 @@ class SqlQueryTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
+            quoteCharacter = '`',
             value = {
                 "SELECT 1 | auth.sql.query: 'SELECT 1' (from --set) is not allowed; expected a query with %u for the user name",
                 "SELECT 1 WHERE p = %P | expected a query with %u for the user name",

@@ -70,7 +70,7 @@ class ServerSettingsTest {
                         "headless",
                         s -> cluster(s).members().addresses().contains("headless"),
                         true),
-                to("cluster.backup-count", "2", s -> cluster(s).buckets().backupCount(), 2),
+                to("cluster.backup-count", "1", s -> cluster(s).buckets().backupCount(), 1),
                 to("cluster.minimum-members", "3", s -> cluster(s).members().minimum(), 3),
                 to("cluster.partitions", "7", ServerSettings::partitions, 7),
                 to("cluster.lease", "4000", s -> s.node().membership().leaseMillis(), 4000),

@@ -3,6 +3,7 @@ package io.covey.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.it.ClusterProcesses;
+import io.covey.it.CoveyCommand;
 import io.covey.it.NumberedTraffic;
 import io.covey.it.Waiting;
 import io.covey.it.cluster.NodeFaults.Fault;
@@ -11,6 +12,7 @@ import io.covey.testkit.Timed;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -20,6 +22,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -29,6 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -37,7 +41,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * every publisher continues within 15 s while the fault lasts, and nothing is lost [degraded progress].
  *
  * <p>A run takes the pairs that once stopped a cluster, and a sample of the others that changes daily.
- * {@code -Dcovey.seed=N} repeats a sample, and {@code -Dcovey.pairs=N} sets its size.
+ * {@code -Dcovey.seed=N} repeats a sample, {@code -Dcovey.pairs=N} sets its size, and
+ * {@code -Dcovey.only=REGEX} restricts it.
  */
 @Tag("faults")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
@@ -54,13 +59,18 @@ class EventPairsTest {
     private final NumberedTraffic traffic = new NumberedTraffic();
     private ClusterProcesses cluster;
     private NodeFaults faults;
+    private CompletableFuture<?> backup = CompletableFuture.completedFuture(null);
+
+    @TempDir
+    Path directory;
 
     enum Operation {
         START,
         RESTART,
         JOIN,
         DRAIN,
-        READMISSION
+        READMISSION,
+        BACKUP
     }
 
     record Pair(Fault fault, Operation operation, boolean faultFirst) {}
@@ -81,7 +91,9 @@ class EventPairsTest {
                                 new Pair(Fault.DISK_HANGS, Operation.RESTART, false),
                                 new Pair(Fault.DISK_HANGS, Operation.READMISSION, false),
                                 new Pair(Fault.BUS_INBOUND_BLOCKED, Operation.RESTART, true)),
-                        all.stream().limit(Integer.getInteger("covey.pairs", 3)))
+                        all.stream()
+                                .filter(pair -> pair.toString().matches(System.getProperty("covey.only", ".*")))
+                                .limit(Integer.getInteger("covey.pairs", 3)))
                 .distinct();
     }
 
@@ -137,6 +149,7 @@ class EventPairsTest {
         TimeBounds.check("progress after " + pair, millis, PROGRESS_MILLIS_MAX);
 
         faults.heal();
+        backup.get(); // it may fail, but must end
         traffic.awaitProgress(200);
         traffic.finishAndVerify(400);
     }
@@ -147,6 +160,15 @@ class EventPairsTest {
             case RESTART -> cluster.node(OPERATED).terminate();
             case JOIN -> cluster.launch(SPARE);
             case DRAIN -> cluster.node(SPARE).post("/api/v1/node/drain?deadline=60");
+            case BACKUP ->
+                backup = CompletableFuture.supplyAsync(() -> CoveyCommand.attempt(
+                        "",
+                        List.of(
+                                "backup",
+                                "--to",
+                                directory.resolve("backup").toString(),
+                                "--management",
+                                "http://127.0.0.1:" + cluster.node(OPERATED).managementPort())));
             case READMISSION -> {
                 faults.degrade(OPERATED, Fault.DISK_SLOW, WITNESS);
                 // With a fault on two of the three nodes, neither can be excluded.
@@ -172,7 +194,7 @@ class EventPairsTest {
                     Waiting.until("the node has joined", () -> joins() > joinsBefore);
                 }
             }
-            case JOIN, DRAIN -> {}
+            case JOIN, DRAIN, BACKUP -> {}
         }
     }
 

@@ -1,5 +1,6 @@
 package io.covey.testkit.cluster;
 
+import io.covey.testkit.scenario.EventPair;
 import io.covey.testkit.scenario.Scenario;
 import io.covey.testkit.time.EventQueue;
 import io.covey.testkit.time.SimulatedNetwork;

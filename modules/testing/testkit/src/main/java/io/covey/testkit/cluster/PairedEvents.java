@@ -2,6 +2,7 @@ package io.covey.testkit.cluster;
 
 import io.covey.exclusion.Degradation;
 import io.covey.testkit.check.History;
+import io.covey.testkit.scenario.EventPair;
 import io.covey.testkit.time.EventQueue;
 import io.covey.testkit.time.SimulatedNetwork;
 import java.util.function.Consumer;
@@ -43,6 +44,9 @@ final class PairedEvents {
     }
 
     void start(EventPair pair) {
+        if (pair.operation() == EventPair.Operation.UPGRADE) {
+            hosts.grid().releases().upgradeAtRestart(operated);
+        }
         events.after(FIRST_MICROS, () -> {
             if (pair.faultFirst()) {
                 inject(pair.fault());
@@ -68,7 +72,7 @@ final class PairedEvents {
                 hosts.kill(operated);
                 then.accept(start);
             }
-            case RESTART -> stop(() -> then.accept(start));
+            case RESTART, UPGRADE -> stop(() -> then.accept(start));
             case READMISSION -> {
                 GridMember member = hosts.grid().alive().stream()
                         .filter(each -> each.process.host() == operated)

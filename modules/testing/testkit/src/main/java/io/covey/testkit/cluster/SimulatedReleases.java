@@ -78,6 +78,13 @@ public final class SimulatedReleases {
         note = log;
     }
 
+    /** Gives one host the previous release until its first restart. Call it before any host starts. */
+    void upgradeAtRestart(int host) {
+        initialVersion = FormatVersion.OLDEST;
+        oldStarts[host] = 1;
+        supported[host] = initialVersion;
+    }
+
     /** Returns whether the run started with an earlier release. */
     public boolean isMixed() {
         return initialVersion < FormatVersion.NEWEST;

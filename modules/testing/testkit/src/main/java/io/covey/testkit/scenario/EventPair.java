@@ -1,4 +1,4 @@
-package io.covey.testkit.cluster;
+package io.covey.testkit.scenario;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +21,8 @@ public record EventPair(Fault fault, Operation operation, boolean faultFirst) {
         START,
         RESTART,
         JOIN,
-        READMISSION
+        READMISSION,
+        UPGRADE
     }
 
     /** Returns every pair, in both orders. */
