@@ -153,6 +153,10 @@ public final class TestMember implements ClusterListener, AutoCloseable {
             });
             return members;
         } catch (Throwable failure) {
+            failure.addSuppressed(new AssertionError(members.stream()
+                    .map(each -> "owned " + Arrays.toString(each.owned) + ", may own " + Replicas.mayOwn(each)
+                            + ", view " + each.view)
+                    .toList()));
             members.forEach(TestMember::close);
             throw failure;
         }

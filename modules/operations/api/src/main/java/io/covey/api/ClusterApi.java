@@ -222,7 +222,7 @@ public final class ClusterApi {
             return new NodeStatus(
                     name,
                     new NodeProcess(null, null, null, null, null),
-                    new NodeFormat(null, null, null),
+                    new NodeFormat(null, null, null, null),
                     state,
                     List.of(reason),
                     new NodeCounts(null, null, null, null, null, null, null, null, null, null),
@@ -259,7 +259,7 @@ public final class ClusterApi {
 
             @OmitIfNull @Nullable Long uptimeSeconds) {}
 
-    /** The version of the stored data and of the traffic between nodes. */
+    /** The version of the stored data and of the traffic between nodes, and the number of replicas. */
     public record NodeFormat(
             @Doc("the format version that the node writes") @OmitIfNull @Nullable
             Integer formatVersion,
@@ -268,7 +268,12 @@ public final class ClusterApi {
             Integer formatVersionSupported,
 
             @Doc("why formatVersion is lower than formatVersionSupported; empty if it is not") @OmitIfNull @Nullable
-            String formatVersionWaitsFor) {}
+            String formatVersionWaitsFor,
+
+            @Doc("the number of replicas that the cluster keeps of each partition; omitted by a standalone node")
+            @OmitIfNull
+            @Nullable
+            Integer replicationFactor) {}
 
     /** What a node holds. */
     public record NodeCounts(

@@ -6,6 +6,7 @@ import io.covey.broker.Node;
 import io.covey.broker.spi.Authenticator;
 import io.covey.broker.tenant.TenantReport;
 import io.covey.bucket.Bucket;
+import io.covey.config.Configuration;
 import io.covey.config.MqttKeys;
 import io.covey.config.TenantKeys;
 import io.covey.deadletter.ClientDeadLetters;
@@ -23,6 +24,7 @@ import io.covey.server.integration.ManagedBridges;
 import io.covey.server.integration.NodeBridges;
 import io.covey.server.reload.CertificateWatch;
 import io.covey.server.reload.NextStartCheck;
+import io.covey.server.reload.RejoinCheck;
 import io.covey.server.reload.Reload;
 import io.covey.server.reload.RevocationWatch;
 import io.covey.server.settings.ListenerCertificates;
@@ -274,6 +276,11 @@ final class CoveyServer {
     /** Makes the management port report files with which the node would not start. Call it before {@link #run}. */
     void useNextStartCheck(NextStartCheck check) {
         node.management.useNextStartCheck(check);
+    }
+
+    /** Throws a {@link ConfigurationException} if the running cluster would reject a node with this configuration. */
+    void checkRejoin(Configuration next) {
+        RejoinCheck.run(node.settings.configuration(), node.backend.replicationFactor(), next);
     }
 
     Reload.Reloadable reloadable() {

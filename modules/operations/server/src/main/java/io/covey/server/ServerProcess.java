@@ -131,7 +131,10 @@ public final class ServerProcess {
                     reload.pollFiles();
                     return loader.apply(file.get(), Map.of());
                 },
-                configuration -> check(configuration, false),
+                configuration -> {
+                    check(configuration, false);
+                    server.checkRejoin(configuration);
+                },
                 settings.configuration()));
         return () -> {
             logOutput.reopen();

@@ -115,7 +115,7 @@ class RebalanceTest {
         assertThat(lags)
                 .as("why the node had routes, but was not ready, where it was asked at such a moment")
                 .allMatch(lag -> lag.contains("no partition has migrated to this node yet")
-                        || lag.contains("partitions do not have their 1 backups yet")
+                        || lag.contains("partitions do not have all their backups yet")
                         || lag.contains("not joined yet"));
     }
 

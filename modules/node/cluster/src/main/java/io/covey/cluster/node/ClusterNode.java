@@ -625,6 +625,11 @@ public final class ClusterNode {
         return host.replicas().received(kind);
     }
 
+    /** Returns the number of replicas of each partition. Thread-safe. */
+    public int replicationFactor() {
+        return host.backupCount() + 1;
+    }
+
     /** Returns the size of the tails that this member keeps on disk for other nodes. Thread-safe. */
     public long tailBytes() {
         return host.replicas().tailBytes();

@@ -280,7 +280,7 @@ class JoiningTest {
             one.await(() -> one.node
                     .replicasBehind()
                     .equals(TestMember.PARTITIONS + " of " + TestMember.PARTITIONS
-                            + " partitions do not have their 1 backups yet"));
+                            + " partitions do not have all their backups yet"));
         } finally {
             members.get(0).close();
         }

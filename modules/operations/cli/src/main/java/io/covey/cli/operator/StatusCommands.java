@@ -92,6 +92,11 @@ public final class StatusCommands {
                 printHealth(cluster);
                 printStopSafety(cluster);
                 printFormat(nodes);
+                nodes.stream()
+                        .map(node -> node.format().replicationFactor())
+                        .filter(Objects::nonNull)
+                        .findFirst()
+                        .ifPresent(replicas -> System.out.println("Replication factor: " + replicas));
                 System.out.println(backupLine(cluster.backup()));
                 nodes.forEach(StatusCommand::printPlugins);
                 nodes.forEach(node -> MemoryLines.of(node.name(), node.memory())

@@ -243,13 +243,13 @@ class OperatorOutputTest {
                   {'name': 'a', 'state': 'ready', 'formatVersion': 8, 'formatVersionSupported': 8,
                    'queuesOnDisk': {'bytes': 1, 'bytesMax': 3145728}},
                   {'name': 'b', 'state': 'ready', 'formatVersion': 8, 'formatVersionSupported': 9,
-                   'formatVersionWaitsFor': 'node a', 'queuesOnDisk':
+                   'formatVersionWaitsFor': 'node a', 'replicationFactor': 3, 'queuesOnDisk':
                      {'bytes': 2097152, 'warningBytes': 2097152, 'bytesMax': 3145728, 'largest': [{'name': 'erp'}]}},
                   {'name': 'c', 'state': 'ready', 'queuesOnDisk': {'bytes': 1, 'warningBytes': 2}}]}
                 """;
 
         assertThat(run("status", 200, withVerdict(nodes), 0))
-                .contains("Format version: 8 (9 is supported; node a)\n")
+                .contains("Format version: 8 (9 is supported; node a)\nReplication factor: 3\n")
                 .containsOnlyOnce("Warning")
                 .contains("disk of b are near their limit: 2 of 3 MiB.", "loss of a node", "largest queues: erp");
         assertThat(run("status", 200, withVerdict(nodes.replace("8", "9")), 0)).contains("Format version: 9\n");

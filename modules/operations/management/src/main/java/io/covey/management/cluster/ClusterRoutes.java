@@ -169,7 +169,9 @@ public final class ClusterRoutes implements Routes {
                         BuildInfo.running().commit(),
                         health.zones().own(),
                         TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startedNanos)),
-                alone ? new NodeFormat(null, null, null) : format.get(), // a starting node may not know the version yet
+                alone
+                        ? new NodeFormat(null, null, null, null)
+                        : format.get(), // a starting node may not know the version yet
                 drains ? "draining" : reasons.isEmpty() && !alone ? "ready" : "notReady",
                 alone ? Stream.concat(reasons.stream(), Stream.of(ALONE)).toList() : reasons,
                 counts(meters),

@@ -106,7 +106,7 @@ class ClusterRoutesTest {
                         port.health,
                         (Drain) port.health,
                         () -> usage,
-                        () -> new NodeFormat(9, 10, "held back"),
+                        () -> new NodeFormat(9, 10, "held back", 3),
                         List.of()));
         return port.get("/api/v1/nodes").getJsonArray("nodes").getJsonObject(0);
     }
@@ -224,6 +224,7 @@ class ClusterRoutesTest {
 
     @Test
     void reportsTheFormatVersion() throws Exception {
-        assertThat(ApiJson.read(node(SpillUsage.NONE), NodeFormat.class)).isEqualTo(new NodeFormat(9, 10, "held back"));
+        assertThat(ApiJson.read(node(SpillUsage.NONE), NodeFormat.class))
+                .isEqualTo(new NodeFormat(9, 10, "held back", 3));
     }
 }

@@ -196,4 +196,9 @@ public interface Backend {
     default long tailBytes() {
         return 0;
     }
+
+    /** Returns the number of replicas that the cluster keeps, or 0 if this node has not joined one. Thread-safe. */
+    default int replicationFactor() {
+        return 0;
+    }
 }

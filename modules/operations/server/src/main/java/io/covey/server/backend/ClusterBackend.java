@@ -227,6 +227,12 @@ public final class ClusterBackend implements Backend {
     }
 
     @Override
+    public int replicationFactor() {
+        ClusterNode running = member;
+        return running == null ? 0 : running.replicationFactor();
+    }
+
+    @Override
     public long tailBytes() {
         ClusterNode running = member;
         return running == null ? 0 : running.tailBytes();

@@ -436,7 +436,8 @@ public final class ManagementPort {
 
     private NodeFormat nodeFormat() {
         FormatStatus status = backend.format();
-        return new NodeFormat(status.version(), status.supported(), status.waitsFor());
+        int replicas = backend.replicationFactor();
+        return new NodeFormat(status.version(), status.supported(), status.waitsFor(), replicas == 0 ? null : replicas);
     }
 
     private HistoryRoutes history(ClusterRpc rpc, LoadHistory load, Health health) {

@@ -37,9 +37,8 @@ class FullMemoryFailoverTest {
     private double useWithAllReplicas;
 
     @Test
-    void aFullClusterSurvivesAKillAndARollingRestart() throws Exception {
-        try (ClusterProcesses cluster =
-                ClusterProcesses.startFirst(3, 3, List.of(), List.of("-Xmx192m", "-XX:+ExitOnOutOfMemoryError"))) {
+    void aFullClusterWithTwoReplicasSurvivesAKillAndARollingRestart() throws Exception {
+        try (ClusterProcesses cluster = start("cluster.backup-count=1")) {
             awaitSafeToStop(cluster);
             fill(cluster);
             for (int node = 0; node < 3; node++) {
@@ -67,6 +66,29 @@ class FullMemoryFailoverTest {
             }
             Waiting.until("the replicas are within the limit again", () -> highestUse(cluster) < 1);
         }
+    }
+
+    @Test
+    void aFullClusterWithThreeReplicasSurvivesWithoutItsReserve() throws Exception {
+        try (ClusterProcesses cluster = start("cluster.backup-count=auto")) {
+            awaitSafeToStop(cluster);
+            fill(cluster);
+            queueBacklog(cluster);
+            cluster.node(2).kill();
+            serveWithout(cluster, 2);
+            cluster.restart(2);
+            awaitSafeToStop(cluster);
+            assertThat(cluster.node(0).terminate()).isZero();
+            serveWithout(cluster, 0);
+            cluster.restart(0);
+            awaitSafeToStop(cluster);
+            receiveBacklog(cluster);
+            assertThat(highestUse(cluster)).isLessThan(1);
+        }
+    }
+
+    private static ClusterProcesses start(String setting) throws Exception {
+        return ClusterProcesses.startFirst(3, 3, List.of(setting), List.of("-Xmx192m", "-XX:+ExitOnOutOfMemoryError"));
     }
 
     private static void fill(ClusterProcesses cluster) {
