@@ -116,7 +116,7 @@ public final class ClusterSimulation {
         events = new EventQueue(new SplittableRandom(seed));
         Scenario drawn = shape.resize(Scenario.draw(events, spill), seed);
         if (pair != null) {
-            drawn = drawn.forPair(pair.operation() == EventPair.Operation.JOIN);
+            drawn = drawn.forPair(pair.operation());
         } else if (tampering == Tampering.NONE
                 && SimulatedReleases.initialFormat(seed, tampering) == FormatVersion.NEWEST) {
             drawn = drawn.withDefaultReplicas(seed);
@@ -261,8 +261,11 @@ public final class ClusterSimulation {
             population.readEvents();
         }
         population.addWorkers(workers);
-        // No even seed starts at format 14, which drops what the ACL denies.
-        if (tampering == Tampering.NONE && addOn == SimulationAddOn.NONE && seed % ACL_CHANGES_EVERY == 0) {
+        // Format 14 drops what the ACL denies.
+        if (tampering == Tampering.NONE
+                && addOn == SimulationAddOn.NONE
+                && seed % ACL_CHANGES_EVERY == 0
+                && !hosts.grid().releases().isMixed()) {
             population.changeAcl(seed);
         }
         if (workers.has(WorkerScenario.Disruption.RESTORES)) {

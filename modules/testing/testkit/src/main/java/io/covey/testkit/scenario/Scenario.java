@@ -154,15 +154,18 @@ public record Scenario(
                 : this;
     }
 
-    /** Returns three hosts with three replicas, and optionally a fourth that has yet to join, without faults of their own. */
-    public Scenario forPair(boolean grows) {
+    /** Returns three or four hosts with three replicas, without faults of their own. */
+    public Scenario forPair(EventPair.Operation operation) {
+        boolean grows = operation == EventPair.Operation.JOIN;
+        // At the previous format version, a write needs all three replicas.
+        int hostCount = grows || operation == EventPair.Operation.UPGRADE ? 4 : 3;
         Set<Feature> kept = EnumSet.noneOf(Feature.class);
         kept.addAll(features);
         kept.removeAll(Set.of(Feature.GROWTH, Feature.SLOW_BACKUPS, Feature.OWNERS_CUT_OFF));
         if (grows) {
             kept.add(Feature.GROWTH);
         }
-        return new Scenario(grows ? 4 : 3, 2, queueMessagesMax, overflow, kept, spill, partitions, 0, audienceMin);
+        return new Scenario(hostCount, 2, queueMessagesMax, overflow, kept, spill, partitions, 0, audienceMin);
     }
 
     /** Returns the fewest backups with which an owner accepts a batch. */
