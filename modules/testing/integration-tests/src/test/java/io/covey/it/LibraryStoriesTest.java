@@ -161,6 +161,8 @@ class LibraryStoriesTest {
                 client.subscribe(topic, 1);
                 assertThat(Waiting.take(client.messages(), 1)).containsExactly(new Arrived(topic, "kept", 1, true));
             }
+            // A round trip flushes the PUBACK. Paho can hang in its reconnect if one is queued after the link is cut.
+            client.publish("flush/" + library, "", 1, false);
             int links = tap.links().size();
             tap.refuse();
             tap.allow();

@@ -155,10 +155,5 @@ final class BackgroundCopies {
             }
             return tail;
         }
-
-        void clear() {
-            batches.clear();
-            bytes = 0;
-        }
     }
 }
