@@ -32,6 +32,9 @@ class PowerCutTest {
     /** With this interval, a cut always finds unsynced writes. */
     private static final String RARE_SYNCS = "storage.sync-interval=600s";
 
+    /** With three, a partition always has a replica on the third node, so its recovery does not wait. */
+    private static final String TWO_REPLICAS = "cluster.backup-count=1";
+
     @RegisterExtension
     final PoweredNodes nodes = new PoweredNodes();
 
@@ -124,7 +127,7 @@ class PowerCutTest {
 
     @Test
     void withOsRecoveryWaitsForTheKilledNodeThatHasTheMessages() throws Exception {
-        ClusterProcesses cluster = nodes.start(3, "storage.durability=os", RARE_SYNCS);
+        ClusterProcesses cluster = nodes.start(3, "storage.durability=os", RARE_SYNCS, TWO_REPLICAS);
         cluster.awaitCopied();
         List<NumberedBacklog> backlogs = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
@@ -150,7 +153,7 @@ class PowerCutTest {
 
     @Test
     void withOsOnAnotherNodeADiskWithFsyncIsIncompleteToo() throws Exception {
-        ClusterProcesses cluster = nodes.start(3, RARE_SYNCS);
+        ClusterProcesses cluster = nodes.start(3, RARE_SYNCS, TWO_REPLICAS);
         cluster.node(1).terminate();
         cluster.configure(node -> node == 1 ? List.of("storage.durability=os") : List.of());
         cluster.restart(1);
@@ -164,7 +167,7 @@ class PowerCutTest {
 
     @Test
     void removingTheAwaitedNodeEndsTheWait() throws Exception {
-        ClusterProcesses cluster = nodes.start(3, "storage.durability=os");
+        ClusterProcesses cluster = nodes.start(3, "storage.durability=os", TWO_REPLICAS);
         cluster.awaitCopied();
         nodes.fail(List.of(0), List.of(1));
         cluster.launch(0);
