@@ -145,7 +145,7 @@ class ProxyProtocolTest {
         assertSeen(id, port, "\"" + CLIENT + ":", more);
     }
 
-    private static void assertSeen(String id, int port, String told, String... more) throws Exception {
+    private static void assertSeen(String id, int port, String reported, String... more) throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 "mosquitto_sub",
                 "-h",
@@ -167,9 +167,9 @@ class ProxyProtocolTest {
                 .start();
         try {
             Waiting.untilDone(
-                    "the node tells who the client is",
+                    "the node reports the client address",
                     () -> assertThat(node.get("/api/v1/sessions/" + id) + node.get("/api/v1/clients/" + id))
-                            .contains(told));
+                            .contains(reported));
         } finally {
             client.destroyForcibly().waitFor();
         }

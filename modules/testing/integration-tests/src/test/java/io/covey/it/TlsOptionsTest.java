@@ -160,7 +160,7 @@ class TlsOptionsTest {
         assertThatThrownBy(() -> Authority.run(command)).isInstanceOf(AssertionError.class);
 
         Waiting.untilDone(
-                "the log tells of the client",
+                "the log names the client",
                 () -> assertThat(node.log())
                         .containsPattern("refused a connection: the client does not trust the listener's certificate;"
                                 + " address=\\S+ listener=several"));
@@ -276,7 +276,7 @@ class TlsOptionsTest {
 
         assertThat(said).containsAnyOf("alert unknown ca", "alert certificate unknown");
         Waiting.untilDone(
-                "the log tells of the client",
+                "the log names the client",
                 () -> assertThat(node.log())
                         .containsPattern(
                                 "the client certificate is not signed by a trusted CA; its issuer is CN=Authority;"
@@ -313,7 +313,7 @@ class TlsOptionsTest {
                 () -> assertThatThrownBy(() -> publish("stolen")).isInstanceOf(AssertionError.class));
         publish("good");
         Waiting.untilDone(
-                "the log tells of the client",
+                "the log names the client",
                 () -> assertThat(node.log())
                         .containsPattern("the client certificate has been revoked; its serial number is \\p{XDigit}+;"
                                 + " user='stolen' address=\\S+ listener=checking"));

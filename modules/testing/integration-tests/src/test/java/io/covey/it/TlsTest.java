@@ -179,7 +179,7 @@ class TlsTest {
                 .hasCauseInstanceOf(SSLHandshakeException.class);
 
         Waiting.untilDone(
-                "the log tells of the client",
+                "the log names the client",
                 () -> assertThat(node.log())
                         .containsPattern(
                                 "refused a connection: the client does not trust the listener's certificate;"
