@@ -27,6 +27,7 @@ public final class PendingReplica {
     private final Queue<AppliedBatch> unapplied = new ConcurrentLinkedQueue<>();
     private final AtomicLong unappliedBytes = new AtomicLong();
     private Consumer<List<Chunk>> chunkStore = chunks -> {};
+    private boolean mayHaveChunks = true;
 
     // Guarded by this object.
     private Supplier<Bucket> bucket;
@@ -63,6 +64,11 @@ public final class PendingReplica {
         return reorderBuffer;
     }
 
+    /** Returns false if the replica certainly has no messages on disk. Only its bucket can name the others. */
+    public boolean mayHaveChunks() {
+        return mayHaveChunks;
+    }
+
     /** Returns the estimated size of the batches that wait for the bucket. */
     public long unappliedBytes() {
         return unappliedBytes.get();
@@ -75,17 +81,19 @@ public final class PendingReplica {
      */
     public void add(AppliedBatch next, Consumer<List<Chunk>> chunks) {
         chunkStore = chunks;
+        mayHaveChunks |= next.step().spill() != null;
         position.advance(next.batch(), next.step());
         unappliedBytes.addAndGet(next.sizeBytes());
         unapplied.add(next);
     }
 
     /**
-     * Adopts the owner's position, which has the senders that a copy from this node's disk does not know yet.
-     *
-     * @param owners null if the owner has sent none, as Covey 0.5 does. The replica is then built to find it
+     * Adopts the owner's position after a tail, which has the senders that a copy from this node's disk does not know
+     * yet. If the owner has sent none, as Covey 0.5 does, the replica is built to find it.
      */
-    public synchronized void adopt(@Nullable ReplicaPosition owners) {
+    public synchronized void adopt(ReplicaCodec.Tail tail) {
+        ReplicaPosition owners = tail.position();
+        mayHaveChunks = tail.mayHaveChunks();
         if (owners == null) {
             build(null);
         }

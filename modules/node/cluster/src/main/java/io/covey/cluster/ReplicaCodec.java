@@ -27,12 +27,14 @@ public final class ReplicaCodec {
      * The batches that bring a copy of a partition to the state {@code end}.
      *
      * @param position the owner's position in that state; null from Covey 0.5
+     * @param mayHaveChunks false if the bucket has no messages on disk in that state
      */
     public record Tail(
             int partition,
             ReplicaVersion end,
             List<AppliedBatch> batches,
-            @Nullable ReplicaPosition position) {}
+            @Nullable ReplicaPosition position,
+            boolean mayHaveChunks) {}
 
     /** A snapshot, and what a backup needs to confirm the batches that follow it. */
     public record Positioned(ReplicaPosition position, EncodedSnapshot snapshot) {
@@ -79,12 +81,14 @@ public final class ReplicaCodec {
                 position, new EncodedSnapshot(position.version(), bytes, bytes.length - in.remaining(), bucketBytes));
     }
 
-    public static SplicedBytes tail(int partition, ReplicaTail.Batches batches, ReplicaPosition end) {
+    public static SplicedBytes tail(int partition, ReplicaTail.Batches batches, Bucket bucket) {
+        ReplicaPosition end = bucket.position();
         SplicedBytes bytes = new SplicedBytes(HEAD_CAPACITY);
         end.version().write(bytes.writer().u8(TAIL).varInt(partition));
         bytes.writer().varInt(batches.count());
         bytes.append(batches.bytes());
         end.write(bytes.writer());
+        bytes.writer().bool(bucket.spilled().messages() > 0);
         return bytes;
     }
 
@@ -94,6 +98,7 @@ public final class ReplicaCodec {
                 in.varInt(),
                 ReplicaVersion.read(in),
                 ListCodec.read(in, AppliedBatch::read),
-                in.remaining() > 0 ? ReplicaPosition.read(in) : null);
+                in.remaining() > 0 ? ReplicaPosition.read(in) : null,
+                in.remaining() == 0 || in.bool());
     }
 }

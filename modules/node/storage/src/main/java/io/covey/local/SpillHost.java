@@ -16,8 +16,13 @@ public interface SpillHost {
         T apply(@Nullable Replica replica);
     }
 
-    /** Runs a task on the partition's thread. */
+    /** Runs a task on the partition's thread, once its replica is decoded. */
     <T> CompletableFuture<T> onReplica(int partition, ReplicaTask<T> task);
+
+    /** Returns whether {@link #onReplica} would wait for the decoding of a replica that has no messages on disk. */
+    default CompletableFuture<Boolean> isUndecodedWithoutChunks(int partition) {
+        return CompletableFuture.completedFuture(false);
+    }
 
     /** Returns the other nodes, starting with those that replicate the partition. */
     List<ChunkSupplier> peers(int partition);

@@ -261,7 +261,11 @@ final class SpillMaintenance {
         boolean current = true;
         for (int i = 0; i < partitions.size(); i++) {
             int partition = i;
-            current &= on(partition, replica -> compare(partition, replica)) != null;
+            // Such a replica lacks nothing and takes no disk space, but counts towards the memory only once decoded.
+            Boolean isSkipped =
+                    spaces.isInMemory() ? Boolean.FALSE : QueueScanner.await(host.isUndecodedWithoutChunks(partition));
+            current &=
+                    isSkipped != null && (isSkipped || on(partition, replica -> compare(partition, replica)) != null);
         }
         return current;
     }

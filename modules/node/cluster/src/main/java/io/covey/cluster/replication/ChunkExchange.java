@@ -7,6 +7,7 @@ import io.covey.bucket.chunk.ChunkRange;
 import io.covey.cluster.BucketHolder;
 import io.covey.cluster.DaemonThreads;
 import io.covey.cluster.MemberNames;
+import io.covey.cluster.PendingReplica;
 import io.covey.cluster.placement.BalancedTable;
 import io.covey.cluster.placement.LayoutView;
 import io.covey.grid.GridMember;
@@ -124,6 +125,21 @@ public final class ChunkExchange implements SpillHost {
         CompletableFuture<T> result = new CompletableFuture<>();
         runWhenBuilt(locator, partition, task, result);
         return result;
+    }
+
+    @Override
+    public CompletableFuture<Boolean> isUndecodedWithoutChunks(int partition) {
+        PartitionLocator locator = host.locator();
+        if (locator == null) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    BucketHolder holder = locator.holder(partition);
+                    PendingReplica pending = holder == null ? null : holder.pending();
+                    return pending != null && !pending.mayHaveChunks();
+                },
+                job -> locator.member().onPartitionThread(partition, job));
     }
 
     private <T> void runWhenBuilt(

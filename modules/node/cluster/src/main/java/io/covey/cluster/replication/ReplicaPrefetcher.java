@@ -48,11 +48,16 @@ final class ReplicaPrefetcher {
     private static final int SHORT_TAIL_BATCHES = 32;
 
     private static final int ROUNDS_MAX = 5;
+
+    /** How many further partitions a returning node prepares concurrently. Each holds its tail in memory. */
+    private static final int AHEAD_MAX = 3;
+
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.cluster.ReplicaPrefetcher");
 
     private final PartitionHost host;
     private final ReplicaTransfers transfers;
     private final Map<Integer, Copy> copies = new ConcurrentHashMap<>();
+    private final Map<Integer, CompletableFuture<Optional<Fetched>>> ahead = new ConcurrentHashMap<>();
     private volatile int preparing = -1;
     private final ScheduledThreadPoolExecutor thread =
             new ScheduledThreadPoolExecutor(1, task -> DaemonThreads.create(task, "covey-replica-prefetch"));
@@ -78,7 +83,7 @@ final class ReplicaPrefetcher {
                 replica.add(next, chunks);
                 unlogged.tail().add(next);
             }
-            replica.adopt(tail.position());
+            replica.adopt(tail);
         }
 
         @Override
@@ -119,7 +124,7 @@ final class ReplicaPrefetcher {
     }
 
     boolean isPreparing(int partition) {
-        return preparing == partition || copies.containsKey(partition);
+        return preparing == partition || ahead.containsKey(partition) || copies.containsKey(partition);
     }
 
     private void prepare(int partition, boolean forBackup)
@@ -133,7 +138,14 @@ final class ReplicaPrefetcher {
         Optional<BucketHolder> backup = session.onPartitionThread(() -> Optional.ofNullable(locator.holder(partition))
                 .filter(holder -> host.isReplica(locator.member().original(), partition)));
         if (backup.isEmpty()) {
-            fetch(session, forBackup);
+            CompletableFuture<Optional<Fetched>> begun = ahead.remove(partition);
+            if (forBackup) {
+                prepareAhead(locator.member(), partition);
+            }
+            Fetched copy = begun == null ? first(session) : begun.get().orElse(null);
+            if (copy != null) {
+                catchUp(session, copy, forBackup);
+            }
         } else if (session.onPartitionThread(backup.get()::isLarge)) {
             offerBackup(session, backup.get());
         }
@@ -157,12 +169,33 @@ final class ReplicaPrefetcher {
         }
     }
 
-    private void fetch(Session session, boolean forBackup)
-            throws ExecutionException, InterruptedException, TimeoutException {
-        Fetched copy = first(session);
-        if (copy == null) {
+    /** Starts on the next replicas from this member's disk, if it gets all partitions. Hazelcast migrates them in order. */
+    private void prepareAhead(GridMember here, int current) {
+        if (here.dataMembers() > host.backupCount() + 1) {
             return;
         }
+        for (int partition = current + 1; partition <= current + AHEAD_MAX; partition++) {
+            Member owner = host.storage().spares().contains(partition) ? here.replica(partition, 0) : null;
+            if (owner != null && !host.isReplica(here.original(), partition) && !ahead.containsKey(partition)) {
+                Session session = new Session(here, owner, partition);
+                CompletableFuture<Optional<Fetched>> copy = new CompletableFuture<>();
+                keepBriefly(ahead, partition, copy);
+                DaemonThreads.create(() -> fetchFirst(session, copy), "covey-replica-ahead")
+                        .start();
+            }
+        }
+    }
+
+    private void fetchFirst(Session session, CompletableFuture<Optional<Fetched>> result) {
+        try {
+            result.complete(Optional.ofNullable(first(session)));
+        } catch (ExecutionException | InterruptedException | TimeoutException | RuntimeException | Error failure) {
+            result.completeExceptionally(failure);
+        }
+    }
+
+    private void catchUp(Session session, Fetched copy, boolean forBackup)
+            throws ExecutionException, InterruptedException, TimeoutException {
         for (int round = 0; round < ROUNDS_MAX; round++) {
             // Otherwise a backup would reach its limit soon, and be built on the partition thread.
             if (!forBackup || copy.replica.unappliedBytes() > transfers.unappliedBytesMax() / 2) {
@@ -215,16 +248,19 @@ final class ReplicaPrefetcher {
 
     private void offer(Session session, ReplicaVersion version, Copy copy)
             throws ExecutionException, InterruptedException, TimeoutException {
-        int partition = session.partition;
-        copies.put(partition, copy);
+        keepBriefly(copies, session.partition, copy);
+        session.query(ReplicaQuery.Kind.OFFER, version);
+    }
+
+    private <T> void keepBriefly(Map<Integer, T> byPartition, int partition, T copy) {
+        byPartition.put(partition, copy);
         // The timer must not reference the copy, which would keep its snapshot in memory.
         int identity = System.identityHashCode(copy);
         var unused = thread.schedule(
-                () -> copies.computeIfPresent(
+                () -> byPartition.computeIfPresent(
                         partition, (key, present) -> System.identityHashCode(present) == identity ? null : present),
                 COPY_KEPT_NANOS,
                 TimeUnit.NANOSECONDS);
-        session.query(ReplicaQuery.Kind.OFFER, version);
     }
 
     /**

@@ -160,7 +160,7 @@ public final class ReplicaTransfers {
 
     private @Nullable SplicedBytes tail(int partition, Bucket bucket, ReplicaVersion from) {
         ReplicaTail.Batches batches = tails.of(partition).between(from, bucket.replicaVersion());
-        return batches == null ? null : ReplicaCodec.tail(partition, batches, bucket.position());
+        return batches == null ? null : ReplicaCodec.tail(partition, batches, bucket);
     }
 
     private SplicedBytes streamIfLarge(SplicedBytes tail) {

@@ -6,11 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.batch.Batch;
 import io.covey.bucket.batch.BatchRejection;
-import io.covey.bucket.batch.ReplicaPosition;
-import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.model.BucketLimits;
-import io.covey.bucket.model.BucketVersion;
 import io.covey.cluster.ClusterSettings;
 import io.covey.cluster.ClusterStorage;
 import io.covey.cluster.ReplicaCodec;
@@ -19,6 +16,8 @@ import io.covey.cluster.Replicas;
 import io.covey.cluster.TestCluster;
 import io.covey.cluster.TestMember;
 import io.covey.cluster.replication.ReplicaTransfers.Kind;
+import io.covey.grid.GridMember;
+import io.covey.local.SpillSettings;
 import io.covey.protocol.SplicedBytes;
 import io.covey.storage.Durability;
 import io.covey.storage.RecoveredReplica;
@@ -57,6 +56,7 @@ class LargeReplicaTest {
     private final List<TestMember> members = new CopyOnWriteArrayList<>();
     private final int[] appended = new int[TestMember.PARTITIONS];
     private final CompletableFuture<Void> mayBuild = new CompletableFuture<>();
+    private SpillSettings spill = SpillSettings.OFF;
     private TestMember sender;
     private volatile List<RecoveredReplica> lastRecovered = List.of();
 
@@ -78,7 +78,7 @@ class LargeReplicaTest {
         assertThat(copies).allMatch(copy -> copy.damage() == null);
         DiskJournal journal = directory.begin(StorageSettings.of(Durability.OS), StorageEvents.NONE);
         return TestMember.leasedOnceCompared(
-                each, new ClusterStorage(directory, journal, copies, Durability.OS, 0, false), journal::close);
+                each, new ClusterStorage(directory, journal, copies, Durability.OS, 0, false, spill), journal::close);
     }
 
     private void startThree() {
@@ -228,11 +228,7 @@ class LargeReplicaTest {
     private TestMember pendingBackup(int partition) {
         TestMember.atRest(members);
         TestMember backup = replica(partition, 1);
-        PartitionHost.of(Replicas.hazelcast(backup))
-                .replicas()
-                .builder()
-                .thread()
-                .execute(mayBuild::join);
+        blockBuilder(backup);
         Replicas.at(backup, partition, holder -> {
             byte[] bytes = ReplicaCodec.positioned(holder.bucket()).toByteArray();
             backup.storage.journal().forget(partition);
@@ -240,6 +236,31 @@ class LargeReplicaTest {
             return true;
         });
         return backup;
+    }
+
+    private void blockBuilder(TestMember member) {
+        PartitionHost.of(Replicas.hazelcast(member))
+                .replicas()
+                .builder()
+                .thread()
+                .execute(mayBuild::join);
+    }
+
+    /** Kills the youngest of three full replicas, and starts it again with a builder that awaits {@link #mayBuild}. */
+    private TestMember rejoinUndecoded(Runnable meanwhile) {
+        settings = TestMember.settings(3, 3, 2);
+        spill = new SpillSettings(true, 64 << 20, 128 << 10, 0, 1L << 30, false, 100);
+        startWithFleet();
+        TestMember killed = TestMember.byAge(members).get(2);
+        appendToAll();
+        crash(killed);
+        TestMember.atRest(members);
+        meanwhile.run();
+        TestMember restarted = start(killed.settings);
+        blockBuilder(restarted);
+        members.add(restarted);
+        restarted.await(() -> restarted.node.replicasReceived(Kind.TAIL) >= TestMember.PARTITIONS);
+        return restarted;
     }
 
     private static boolean isPending(TestMember member, int partition) {
@@ -363,6 +384,58 @@ class LargeReplicaTest {
     }
 
     @Test
+    void itIsSafeToStopAnotherMemberBeforeTheReturnedOneHasDecodedItsReplicas() {
+        TestMember restarted = rejoinUndecoded(this::appendToAll);
+
+        sender.await(() -> sender.node.stopSafety().blocker().isEmpty());
+
+        assertThat(IntStream.range(0, TestMember.PARTITIONS)).anyMatch(partition -> isPending(restarted, partition));
+        crash(TestMember.byAge(members).get(1));
+        mayBuild.complete(null);
+        assertCompleteOnDisk();
+    }
+
+    @Test
+    void aReturnedReplicaWithMessagesOnDiskIsDecodedBeforeItCountsAsComplete() {
+        TestMember restarted = rejoinUndecoded(() -> sender.await(() -> {
+            sender.confirm(0, TestCluster.append("t/a", "x".repeat(1_000)));
+            appended[0]++;
+            return Replicas.of(members, 0, 0, bucket -> bucket.spilled().messages() > 0);
+        }));
+        ChunkExchange exchange = PartitionHost.of(Replicas.hazelcast(restarted)).chunkExchange();
+
+        assertThat(isPending(restarted, 0)).isTrue();
+        assertThat(exchange.isUndecodedWithoutChunks(0).join()).isFalse();
+        assertThat(exchange.isUndecodedWithoutChunks(1).join()).isTrue();
+        mayBuild.complete(null);
+        sender.await(() -> sender.node.stopSafety().blocker().isEmpty());
+        assertThat(exchange.isComplete(0).join()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMemberThatFailsDuringAnOwnerSwapLosesNothing(boolean isDestination) { // [durable before ack]
+        TestMember restarted = rejoinUndecoded(this::appendToAll);
+        mayBuild.complete(null);
+        TestMember victim =
+                isDestination ? restarted : TestMember.byAge(members).get(1);
+        GridMember grid = GridMember.of(Replicas.hazelcast(sender));
+
+        underLoad(() -> {
+            restarted.await(() -> restarted.owned.length > 0);
+            // The next swap takes milliseconds, which the usual polling would miss.
+            while (restarted.owned.length < TestMember.PARTITIONS / 3
+                    && IntStream.range(0, TestMember.PARTITIONS).noneMatch(grid::isMigrating)) {
+                LockSupport.parkNanos(100_000);
+            }
+            crash(victim);
+            TestMember.atRest(members);
+        });
+
+        assertCompleteOnDisk();
+    }
+
+    @Test
     void aBatchNeedsTwoOfThreeReplicas() { // [durable before ack]
         settings = TestMember.settings(3, 3, 2);
         startThree();
@@ -412,9 +485,7 @@ class LargeReplicaTest {
         ReplicaTransfers transfers =
                 PartitionHost.of(Replicas.hazelcast(members.get(0))).replicas();
         byte[] tail = ReplicaCodec.tail(
-                        0,
-                        new ReplicaTail.Batches(0, new SplicedBytes(16)),
-                        ReplicaPosition.at(new ReplicaVersion(BucketVersion.ZERO, 0)))
+                        0, new ReplicaTail.Batches(0, new SplicedBytes(16)), new Bucket(BucketLimits.DEFAULT))
                 .toByteArray();
 
         assertThatThrownBy(() -> transfers.decode(tail)).hasMessageContaining("copy does not match");
