@@ -275,7 +275,7 @@ public final class ExclusionProtocol {
                 || (ambiguous && nowMillis - unambiguousMillis < AMBIGUITY_GRACE_MILLIS)
                 || candidate.id().equals(view.self())
                 || hasRecovered(candidate, nowMillis)
-                || !(vitals.has(Flag.VOTER) || candidate.cause().blocksJoins())) {
+                || !(vitals.holdsLease() || candidate.cause().blocksJoins())) {
             return null;
         }
         // Other members may still count the previous vote, and two quorums must not exclude two nodes concurrently.

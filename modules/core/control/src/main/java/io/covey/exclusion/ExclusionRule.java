@@ -127,11 +127,15 @@ final class ExclusionRule {
         List<Vitals> others = healthy.stream()
                 .filter(each -> countsUnleased || each.has(Flag.VOTER))
                 .toList();
-        Obstacle obstacle = checkCluster(others);
+        // A degraded node can delay a drain, which must not prevent its exclusion. [degraded progress]
+        List<Vitals> voters = healthy.stream()
+                .filter(each -> countsUnleased || each.holdsLease())
+                .toList();
+        Obstacle obstacle = checkCluster(voters.size(), others.size());
         if (obstacle == null) {
             obstacle = stalls ? checkDisks(node, decisive, others) : checkLoad(node, complaints, others);
         }
-        if (obstacle == null && !haveAllPartitions(others)) {
+        if (obstacle == null && !haveAllPartitions(voters)) {
             obstacle = Obstacle.LAST_REPLICA;
         }
         Set<UUID> ends = ends(node, complaints, any -> true);
@@ -146,11 +150,11 @@ final class ExclusionRule {
         return new DegradedNode(node, view.namesOf(Set.of(node)).get(0), root.cause(), peers);
     }
 
-    private @Nullable Obstacle checkCluster(List<Vitals> others) {
+    private @Nullable Obstacle checkCluster(int voters, int holders) {
         if (reports.values().stream().anyMatch(report -> report.vitals().has(Flag.DISABLED))) {
             return Obstacle.DISABLED;
         }
-        return others.size() < view.nodesMin() ? Obstacle.TOO_FEW_NODES : null;
+        return voters < view.nodesMin() || holders < view.replicasMin() ? Obstacle.TOO_FEW_NODES : null;
     }
 
     private @Nullable Obstacle checkLoad(UUID node, List<Complaint> complaints, List<Vitals> others) {

@@ -11,8 +11,10 @@ import java.util.UUID;
  * @param members oldest first, including {@code self}
  * @param clusterSize the agreed size, including nodes that are down
  * @param nodesMin the fewest nodes that have a quorum and can hold the required replicas
+ * @param replicasMin the fewest replicas that a write needs
  */
-public record MemberList(UUID self, List<Entry> members, int clusterSize, int nodesMin, int partitions) {
+public record MemberList(
+        UUID self, List<Entry> members, int clusterSize, int nodesMin, int replicasMin, int partitions) {
     /**
      * One member.
      *
@@ -35,6 +37,6 @@ public record MemberList(UUID self, List<Entry> members, int clusterSize, int no
     MemberList without(Set<UUID> excluded) {
         List<Entry> others =
                 members.stream().filter(member -> !excluded.contains(member.id)).toList();
-        return new MemberList(self, others, clusterSize, nodesMin, partitions);
+        return new MemberList(self, others, clusterSize, nodesMin, replicasMin, partitions);
     }
 }

@@ -41,11 +41,17 @@ public record Vitals(
         /** It needs a partition or queued messages that no member has. */
         LACKS_DATA,
         /** It has seen the cluster formed, so that no recovery waits for all nodes. */
-        FORMED
+        FORMED,
+        /** It holds a lease but accepts no partitions, as during a drain, so it counts only towards the quorum. */
+        QUORUM_ONLY
     }
 
     public boolean has(Flag flag) {
         return flags.contains(flag);
+    }
+
+    boolean holdsLease() {
+        return has(Flag.VOTER) || has(Flag.QUORUM_ONLY);
     }
 
     /** Returns whether the node stores far more than another. Only as a member can it delete what was consumed. */

@@ -122,6 +122,18 @@ class ExclusionProtocolTest {
         assertThat(cluster.exclusions).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4})
+    void aDrainingNodeCountsTowardsTheQuorumButNotTheReplicas(int size) { // [degraded progress, safe exclusion]
+        cluster = new ProbingCluster(size, 1);
+        node(2).flags.remove(Flag.VOTER);
+        node(2).flags.add(Flag.QUORUM_ONLY);
+        degrade(1, Degradation.CPU_STARVED);
+        cluster.run(30);
+
+        assertThat(cluster.exclusions).isEqualTo(size == 3 ? List.of() : List.of("n1 cpu_starved"));
+    }
+
     @Test
     void theYoungerEndOfACutLinkIsExcluded() {
         cluster.network = (from, to, route) -> from + to == 1 ? LOST : 0;

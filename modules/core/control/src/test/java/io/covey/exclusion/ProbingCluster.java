@@ -89,7 +89,7 @@ final class ProbingCluster {
                     .stream()
                             .map(each -> new MemberList.Entry(each.id, "n" + each.index, true))
                             .toList();
-            return new MemberList(id, entries, nodes.size(), nodes.size() / 2 + 1, nodes.size());
+            return new MemberList(id, entries, nodes.size(), nodes.size() / 2 + 1, 2, nodes.size());
         }
 
         void kill() {

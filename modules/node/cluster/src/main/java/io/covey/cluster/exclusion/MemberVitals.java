@@ -71,8 +71,8 @@ public final class MemberVitals {
         if (!isBusOpen) {
             flags.remove(Flag.BUS_READY);
         }
-        if (leased && !member.getCluster().getLocalMember().isLiteMember()) {
-            flags.add(Flag.VOTER);
+        if (leased) {
+            flags.add(member.getCluster().getLocalMember().isLiteMember() ? Flag.QUORUM_ONLY : Flag.VOTER);
         }
         if (host.isFormed()) {
             flags.add(Flag.FORMED);

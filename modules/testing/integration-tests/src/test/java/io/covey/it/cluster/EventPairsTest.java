@@ -2,6 +2,7 @@ package io.covey.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.bucket.model.FormatVersion;
 import io.covey.it.ClusterProcesses;
 import io.covey.it.CoveyCommand;
 import io.covey.it.NumberedTraffic;
@@ -70,6 +71,8 @@ class EventPairsTest {
         JOIN,
         DRAIN,
         READMISSION,
+        /** The restart of the last node that holds the previous format version, with that release's two replicas. */
+        UPGRADE,
         BACKUP
     }
 
@@ -98,9 +101,12 @@ class EventPairsTest {
     }
 
     @BeforeEach
-    void start() throws Exception {
+    void prepare() throws Exception {
         cluster = ClusterProcesses.prepareWithSpare(3, List.of(), List.of());
         faults = new NodeFaults(cluster);
+    }
+
+    private void start() throws Exception {
         for (int node = 0; node < SPARE; node++) {
             cluster.launch(node);
         }
@@ -128,6 +134,10 @@ class EventPairsTest {
     @ParameterizedTest
     @MethodSource("pairs")
     void aHealthyMajorityServes(Pair pair) throws Exception {
+        if (pair.operation == Operation.UPGRADE) {
+            holdFormatOn(OPERATED, String.valueOf(FormatVersion.OLDEST));
+        }
+        start();
         if (pair.operation == Operation.DRAIN) {
             cluster.launch(SPARE);
             awaitSafe(4);
@@ -154,10 +164,19 @@ class EventPairsTest {
         traffic.finishAndVerify(400);
     }
 
+    private void holdFormatOn(int holder, String version) {
+        cluster.configure(node ->
+                List.of("cluster.backup-count=1", "cluster.format-version=" + (node == holder ? version : "auto")));
+    }
+
     private void begin(Operation operation) throws Exception {
         switch (operation) {
             case START -> cluster.node(OPERATED).kill();
             case RESTART -> cluster.node(OPERATED).terminate();
+            case UPGRADE -> {
+                cluster.node(OPERATED).terminate();
+                holdFormatOn(OPERATED, "auto");
+            }
             case JOIN -> cluster.launch(SPARE);
             case DRAIN -> cluster.node(SPARE).post("/api/v1/node/drain?deadline=60");
             case BACKUP ->
@@ -182,7 +201,7 @@ class EventPairsTest {
     /** Completes the operation as far as it does not depend on the faulty node, so that a healthy majority is present. */
     private void finish(Operation operation, long joinsBefore) throws Exception {
         switch (operation) {
-            case START, RESTART -> {
+            case START, RESTART, UPGRADE -> {
                 cluster.launch(OPERATED);
                 Waiting.until("the node has joined", () -> joins() > joinsBefore);
             }
@@ -212,6 +231,7 @@ class EventPairsTest {
 
     @Test
     void allMachinesAreReplacedOneByOne() throws Exception {
+        start();
         for (int node = 0; node < SPARE; node++) {
             cluster.node(node).kill();
             cluster.replaceDisk(node);
@@ -224,6 +244,7 @@ class EventPairsTest {
 
     @Test
     void aNodeWithALongerMemberListServesAfterTwoOthersAreDrained() throws Exception {
+        start();
         String all = IntStream.rangeClosed(0, SPARE)
                 .mapToObj(node -> "127.0.0.1:" + cluster.clusterPorts().get(2 * node))
                 .collect(Collectors.joining(","));
@@ -244,6 +265,7 @@ class EventPairsTest {
 
     @Test
     void aDiskThatHangsHalfOfTheTimeIsAFinding() throws Exception {
+        start();
         for (int episode = 0; episode < 3; episode++) {
             faults.degrade(FAULTY, Fault.DISK_HANGS, WITNESS);
             TimeUnit.SECONDS.sleep(3);

@@ -1,6 +1,7 @@
 package io.covey.testkit.cluster;
 
 import io.covey.broker.Node;
+import io.covey.bucket.BackupPause;
 import io.covey.bucket.Bucket;
 import io.covey.control.MembershipView;
 import io.covey.control.RejoinRule;
@@ -50,6 +51,9 @@ final class GridMember {
     /** The fault with which this member's disk takes no batches, or null. */
     @Nullable
     Degradation diskFault;
+
+    @Nullable
+    BackupPause backupPause;
 
     final BackgroundCopies copies = new BackgroundCopies();
 

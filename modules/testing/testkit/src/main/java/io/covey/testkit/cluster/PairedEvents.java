@@ -32,6 +32,7 @@ final class PairedEvents {
     private final int faulty;
     private final int operated;
     private boolean hasFault;
+    private boolean drains;
 
     PairedEvents(EventQueue events, SimulatedNetwork network, SimulatedHosts hosts, Consumer<String> note) {
         this.events = events;
@@ -57,13 +58,17 @@ final class PairedEvents {
                         inject(pair.fault());
                         events.after(events.between(0, 2_000_000), () -> {
                             finish.run();
-                            awaitMajority(events.nowMillis() + DegradedHosts.PROGRESS_MILLIS);
+                            if (drains) {
+                                awaitProgress();
+                            } else {
+                                awaitMajority(events.nowMillis() + DegradedHosts.PROGRESS_MILLIS);
+                            }
                         });
                     }));
         });
     }
 
-    /** Takes the operated host away, and passes on the step that brings it back. */
+    /** Begins the operation, and passes on the step that completes it. */
     private void begin(EventPair.Operation operation, Consumer<Runnable> then) {
         Runnable start = () -> hosts.join(operated);
         switch (operation) {
@@ -73,16 +78,46 @@ final class PairedEvents {
                 then.accept(start);
             }
             case RESTART, UPGRADE -> stop(() -> then.accept(start));
+            case DRAIN -> {
+                drain();
+                then.accept(() -> {});
+            }
+            case BACKUP -> {
+                note.accept(events.nowMillis() + " ms: host " + operated + " pauses the cluster for a backup");
+                SimulatedBackup backup = new SimulatedBackup(events, network, hosts.grid(), runningOn(operated));
+                backup.pause();
+                then.accept(backup::resume);
+            }
             case READMISSION -> {
-                GridMember member = hosts.grid().alive().stream()
-                        .filter(each -> each.process.host() == operated)
-                        .findFirst()
-                        .orElseThrow();
+                GridMember member = runningOn(operated);
                 note.accept(events.nowMillis() + " ms: the disk of host " + operated + " hangs");
                 member.diskFault = Degradation.DISK_STALLED;
                 events.after(DEGRADED_MICROS, () -> then.accept(() -> member.diskFault = null));
             }
         }
+    }
+
+    /** Drains the operated host. It joins again after the fault, because a run ends with all its hosts. */
+    private void drain() {
+        drains = true;
+        note.accept(events.nowMillis() + " ms: host " + operated + " is drained");
+        // Its node votes until its partitions have migrated.
+        hosts.grid().handOver(runningOn(operated), master -> hosts.stop(operated, this::drained));
+    }
+
+    private void drained() {
+        hosts.agreeOnSize(hosts.count() - 1);
+        events.after(Math.max(0, MILLIS - events.nowMillis()) * 1_000, () -> {
+            hosts.join(operated);
+            hosts.agreeOnSize(hosts.count());
+        });
+    }
+
+    private GridMember runningOn(int host) {
+        return hosts.grid().alive().stream()
+                .filter(each -> each.process.host() == host)
+                .findFirst()
+                .orElseThrow();
     }
 
     private void stop(Runnable then) {
@@ -122,14 +157,7 @@ final class PairedEvents {
                 events.after(FAULT_MILLIS * 1_000, network::heal);
             }
             default ->
-                degraded.apply(
-                        DegradedHosts.Fault.valueOf(fault.name()),
-                        hosts.grid().alive().stream()
-                                .filter(each -> each.process.host() == faulty)
-                                .findFirst()
-                                .orElseThrow(),
-                        faulty,
-                        FAULT_MILLIS);
+                degraded.apply(DegradedHosts.Fault.valueOf(fault.name()), runningOn(faulty), faulty, FAULT_MILLIS);
         }
     }
 
@@ -141,7 +169,7 @@ final class PairedEvents {
                 && member.view.stream()
                         .map(hosts.grid()::known)
                         .anyMatch(other -> other != member && other.process.host() != faulty)) {
-            awaitProgress(events.nowMillis() + DegradedHosts.PROGRESS_MILLIS + DegradedHosts.OBSERVATION_MILLIS);
+            awaitProgress();
         } else if (events.nowMillis() > deadlineMillis) {
             throw new History.InvariantViolated("[degraded progress] host " + operated + " does not join");
         } else {
@@ -149,9 +177,13 @@ final class PairedEvents {
         }
     }
 
+    private void awaitProgress() {
+        awaitProgress(events.nowMillis() + DegradedHosts.PROGRESS_MILLIS + DegradedHosts.OBSERVATION_MILLIS);
+    }
+
     private void awaitProgress(long deadlineMillis) {
         boolean serve = IntStream.range(0, hosts.count())
-                .filter(host -> host != faulty)
+                .filter(host -> host != faulty && !(drains && host == operated))
                 .mapToObj(hosts::member)
                 .allMatch(member -> member != null && member.node().state().serving());
         // A fault needs a few seconds to show.

@@ -92,15 +92,16 @@ final class SimulatedExclusion {
                     idOf(member.id()),
                     members.map(each -> new MemberList.Entry(idOf(each.id()), "host " + each.process.host(), true))
                             .toList(),
-                    hosts.count(),
+                    hosts.agreedSize(),
                     Math.max(grid.rejoinRule.quorum(), grid.backupsRequired() + 1),
+                    grid.backupsRequired() + 1,
                     grid.partitions());
         }
 
         private Vitals vitals() {
             Set<Flag> flags = EnumSet.of(Flag.BUS_READY);
-            if (member.node().state().holdsLease(events.nowMillis()) && !member.leaving) {
-                flags.add(Flag.VOTER);
+            if (member.node().state().holdsLease(events.nowMillis())) {
+                flags.add(member.leaving ? Flag.QUORUM_ONLY : Flag.VOTER);
             }
             if (member.isJoined() && member.hasMerged()) {
                 flags.add(Flag.FORMED);

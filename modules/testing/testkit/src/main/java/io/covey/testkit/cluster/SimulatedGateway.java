@@ -215,6 +215,10 @@ final class SimulatedGateway implements BucketGateway {
             reply(owner, () -> call.fail("not the owner, or migrating"));
             return;
         }
+        if (owner.backupPause != null && owner.backupPause.isPaused(partition, events.nowMillis())) {
+            reply(owner, () -> call.refuse(BatchRejection.BACKUP_PAUSE));
+            return;
+        }
         Batch batch = bugInjector.batch(BatchCodec.readBatch(new ByteReader(bytes)));
         BucketVersion before = bucket.version();
         BatchOutcome outcome = bucket.apply(

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
@@ -561,18 +562,7 @@ public final class SimulatedGrid {
 
     /** Migrates a member's buckets to the others, removes the member, and then runs {@code left}. */
     void leave(GridMember member, Runnable left) {
-        member.leaving = true;
-        events.after(LEAVE_POLL_MICROS, member.process, () -> leaveWhenHandedOver(member, left));
-    }
-
-    private void leaveWhenHandedOver(GridMember member, Runnable left) {
-        GridMember master = alive().stream()
-                .filter(m -> isMaster(m) && m.view.contains(member.id()) && reachable(member, m))
-                .findFirst()
-                .orElse(null);
-        if (master == null) {
-            events.after(LEAVE_POLL_MICROS, member.process, () -> leaveWhenHandedOver(member, left));
-        } else if (member.view.size() == 1 || buckets.isWithout(master, member)) {
+        handOver(member, master -> {
             List<Long> remaining =
                     master.view.stream().filter(n -> n != member.id()).toList();
             if (!remaining.isEmpty()) {
@@ -580,9 +570,27 @@ public final class SimulatedGrid {
                 publish(next, remaining, next.table());
             }
             left.run();
+        });
+    }
+
+    /** Migrates a member's buckets to the others, and then passes the master to {@code done}. */
+    void handOver(GridMember member, Consumer<GridMember> done) {
+        member.leaving = true;
+        events.after(LEAVE_POLL_MICROS, member.process, () -> pollHandOver(member, done));
+    }
+
+    private void pollHandOver(GridMember member, Consumer<GridMember> done) {
+        GridMember master = alive().stream()
+                .filter(m -> isMaster(m) && m.view.contains(member.id()) && reachable(member, m))
+                .findFirst()
+                .orElse(null);
+        if (master == null) {
+            handOver(member, done);
+        } else if (member.view.size() == 1 || buckets.isWithout(master, member)) {
+            done.accept(master);
         } else {
             buckets.rebalanceLater(master);
-            events.after(LEAVE_POLL_MICROS, member.process, () -> leaveWhenHandedOver(member, left));
+            handOver(member, done);
         }
     }
 

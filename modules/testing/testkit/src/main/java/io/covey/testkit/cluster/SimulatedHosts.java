@@ -74,6 +74,7 @@ public final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient
     private final List<SimulatedSocket> sockets = new ArrayList<>();
     private final Map<Node, SimulationAddOn.Incarnation> addOns = new HashMap<>();
     private SimulationAddOn addOn = SimulationAddOn.NONE;
+    private int agreedSize;
     private long packetDigest;
     private long lastEventMicros;
 
@@ -117,6 +118,7 @@ public final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient
                 ? SpillModel.IN_MEMORY
                 : new SimulatedSpill(events, grid, settings, bugInjector, scenario.hosts());
         this.processes = new SimulatedProcess[scenario.hosts()];
+        this.agreedSize = scenario.hosts();
         this.wallClocks = new SimulatedWallClocks(events, scenario, note);
         // Partitions migrate one by one, and a rebalancing should take equally long with any number of them.
         grid.rebalanceMicrosMax =
@@ -180,6 +182,23 @@ public final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient
         return processes.length;
     }
 
+    /** Returns the cluster size from which quorums are computed. */
+    int agreedSize() {
+        return agreedSize;
+    }
+
+    /** Changes the cluster size by one, after a drain or for a join. Each node learns it with its next poll. */
+    void agreeOnSize(int nodes) {
+        agreedSize = nodes;
+        grid.rejoinRule = RejoinRule.of(nodes, nodes / 2 + 1, grid.backupsRequired());
+        for (GridMember member : grid.alive()) {
+            events.after(
+                    events.between(0, 250_000),
+                    member.process,
+                    () -> member.node().agreedSize(nodes));
+        }
+    }
+
     /** Forms the cluster from the first {@code founding} machines. */
     public void form(int founding) {
         List<GridMember> founders = new ArrayList<>();
@@ -229,7 +248,7 @@ public final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient
             loops.add(new SimulatedLoop(events, process, bugInjector, () -> clusterMillis(member)));
         }
         Node node = new Node(
-                NodeSettings.clustered(processes.length, processes.length / 2 + 1)
+                NodeSettings.clustered(agreedSize, agreedSize / 2 + 1)
                         .with(sharedPolicies)
                         .with(sessionSettings),
                 process.id(),

@@ -22,7 +22,9 @@ public record EventPair(Fault fault, Operation operation, boolean faultFirst) {
         RESTART,
         JOIN,
         READMISSION,
-        UPGRADE
+        UPGRADE,
+        DRAIN,
+        BACKUP
     }
 
     /** Returns every pair, in both orders. */

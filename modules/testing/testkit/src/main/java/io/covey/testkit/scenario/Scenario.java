@@ -158,7 +158,8 @@ public record Scenario(
     public Scenario forPair(EventPair.Operation operation) {
         boolean grows = operation == EventPair.Operation.JOIN;
         // At the previous format version, a write needs all three replicas.
-        int hostCount = grows || operation == EventPair.Operation.UPGRADE ? 4 : 3;
+        boolean needsSpare = operation == EventPair.Operation.UPGRADE || operation == EventPair.Operation.DRAIN;
+        int hostCount = grows || needsSpare ? 4 : 3;
         Set<Feature> kept = EnumSet.noneOf(Feature.class);
         kept.addAll(features);
         kept.removeAll(Set.of(Feature.GROWTH, Feature.SLOW_BACKUPS, Feature.OWNERS_CUT_OFF));
