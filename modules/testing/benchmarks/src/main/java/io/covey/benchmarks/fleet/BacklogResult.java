@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What one step has meant for the offline devices and for the memory of the nodes. Filled in during the step. */
 final class BacklogResult {
@@ -16,6 +17,7 @@ final class BacklogResult {
     private double highestLimitShare;
     private long queuedMessages;
     private long rejectedPublishes;
+    private long copiedBuckets;
 
     /** The devices that have returned and received all their messages. */
     int returned;
@@ -26,28 +28,41 @@ final class BacklogResult {
     /** NaN if the step does not measure it. */
     double willLatenessMillis = Double.NaN;
 
+    /** The counters of one process. Copied buckets exclude those that a tail has brought up to date. */
+    record Counters(long rejectedPublishes, long copiedBuckets) {
+        static final Counters OF_NEW_PROCESS = new Counters(0, 0);
+
+        static Counters parse(String metrics) {
+            return new Counters((long) sum(metrics, "mqtt_publishes_refused_total"), (long)
+                    Stream.of("small", "snapshot", "prefetch")
+                            .mapToDouble(kind -> sum(metrics, "covey_replicas_received_total{kind=\"" + kind + "\"}"))
+                            .sum());
+        }
+    }
+
     BacklogResult(String step) {
         this.step = step;
     }
 
     /**
-     * Adds a node's metrics, and returns its count of rejected publishes.
+     * Adds a node's metrics, and returns its counters.
      *
-     * @param rejectedBefore that count after the previous step, or 0 for a new process
+     * @param before the counters after the previous step
      */
-    long addNode(String metrics, long rejectedBefore) {
+    Counters addNode(String metrics, Counters before) {
         double bytes = sum(metrics, "covey_buckets_bytes");
         megabytes.add(Math.round(bytes / 1e6));
         highestLimitShare = Math.max(highestLimitShare, bytes / sum(metrics, "covey_buckets_limit_bytes"));
         queuedMessages += (long) sum(metrics, "mqtt_queue_messages");
-        return addRejections(metrics, rejectedBefore);
+        return addCounters(metrics, before);
     }
 
-    /** Like {@link #addNode}, but adds only the rejected publishes. */
-    long addRejections(String metrics, long rejectedBefore) {
-        long rejected = (long) sum(metrics, "mqtt_publishes_refused_total");
-        rejectedPublishes += rejected - rejectedBefore;
-        return rejected;
+    /** Like {@link #addNode}, but adds only the counters. */
+    Counters addCounters(String metrics, Counters before) {
+        Counters now = Counters.parse(metrics);
+        rejectedPublishes += now.rejectedPublishes - before.rejectedPublishes;
+        copiedBuckets += now.copiedBuckets - before.copiedBuckets;
+        return now;
     }
 
     private static double sum(String metrics, String name) {
@@ -60,6 +75,7 @@ final class BacklogResult {
     Report addTo(Report report) {
         return report.put("queuedMessages", queuedMessages)
                 .put("rejectedPublishes", rejectedPublishes)
+                .put("copiedBuckets", copiedBuckets)
                 .put("returnedDevices", returned)
                 .put("operationWaitMillis", operationWaitMillis)
                 .put("willLatenessMillis", willLatenessMillis)
@@ -68,7 +84,7 @@ final class BacklogResult {
     }
 
     static String table(List<BacklogResult> results) {
-        return "step          queued rejected returned others wait, ms will late, ms  of limit  replicas per node, MB\n"
+        return "step          queued rejected copied returned others wait, ms will late, ms  of limit  replicas per node, MB\n"
                 + results.stream().map(BacklogResult::row).collect(Collectors.joining());
     }
 
@@ -79,10 +95,11 @@ final class BacklogResult {
 
         return String.format(
                 Locale.ROOT,
-                "%-9s %10d %8d %8d %15s %13s %7.0f %%  %s%n",
+                "%-9s %10d %8d %6d %8d %15s %13s %7.0f %%  %s%n",
                 step,
                 queuedMessages,
                 rejectedPublishes,
+                copiedBuckets,
                 returned,
                 millis(operationWaitMillis),
                 millis(willLatenessMillis),

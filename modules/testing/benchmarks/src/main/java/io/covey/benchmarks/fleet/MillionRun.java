@@ -2,6 +2,7 @@ package io.covey.benchmarks.fleet;
 
 import io.covey.benchmarks.client.LoopGroup;
 import io.covey.benchmarks.client.PublishTemplate;
+import io.covey.benchmarks.fleet.BacklogResult.Counters;
 import io.covey.benchmarks.fleet.LocalCluster.Command;
 import io.covey.benchmarks.report.DriverFailure;
 import io.covey.benchmarks.report.HostLimits;
@@ -36,7 +37,7 @@ public final class MillionRun {
     private final List<StepResult> results = new ArrayList<>();
     private final List<BacklogResult> backlogResults = new ArrayList<>();
     private final FleetBacklog backlog;
-    private final Map<ProcessHandle, Long> rejectedPublishes = new HashMap<>();
+    private final Map<ProcessHandle, Counters> counters = new HashMap<>();
     private final Map<Integer, String> marks = new TreeMap<>();
 
     /** The nodes that should be running, by number. */
@@ -243,14 +244,15 @@ public final class MillionRun {
 
     private void readMetrics() throws IOException {
         for (Map.Entry<Integer, ProcessHandle> node : running.entrySet()) {
-            long before = rejectedPublishes.getOrDefault(node.getValue(), 0L);
-            rejectedPublishes.put(node.getValue(), currentResult().addNode(cluster.metrics(node.getKey()), before));
+            Counters before = counters.getOrDefault(node.getValue(), Counters.OF_NEW_PROCESS);
+            counters.put(node.getValue(), currentResult().addNode(cluster.metrics(node.getKey()), before));
         }
     }
 
-    /** Counts the rejections of a node that is about to stop, because its next process starts at 0. */
-    private void countRejections(int node) throws IOException {
-        currentResult().addRejections(cluster.metrics(node), rejectedPublishes.getOrDefault(running.get(node), 0L));
+    /** Reads the counters of a node that is about to stop, because its next process starts at 0. */
+    private void readLastCounters(int node) throws IOException {
+        currentResult()
+                .addCounters(cluster.metrics(node), counters.getOrDefault(running.get(node), Counters.OF_NEW_PROCESS));
     }
 
     private void deleteFleet() throws InterruptedException {
@@ -305,7 +307,7 @@ public final class MillionRun {
     private void restartOneByOne() throws InterruptedException {
         for (int node : List.copyOf(running.keySet())) {
             resetDeadline();
-            inBackground("the metrics", () -> countRejections(node));
+            inBackground("the metrics", () -> readLastCounters(node));
             stop("stop", List.of(node));
             start(List.of(node));
             awaitReplicas(node);

@@ -3,6 +3,7 @@ package io.covey.benchmarks.fleet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.covey.benchmarks.fleet.BacklogResult.Counters;
 import io.covey.benchmarks.report.Report;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,20 +35,22 @@ class StepTest {
     }
 
     @Test
-    void aStepReportsTheMemoryOfEachNodeAndOnlyItsOwnRejections() {
+    void aStepReportsTheMemoryOfEachNodeAndOnlyItsOwnCounts() {
         String metrics = """
                 covey_buckets_bytes 5.0E8
                 covey_buckets_limit_bytes 2.0E9
                 mqtt_publishes_refused_total{reason="a"} 3.0
                 mqtt_publishes_refused_total{reason="b"} 4.0
+                covey_replicas_received_total{kind="prefetch"} 2.0
+                covey_replicas_received_total{kind="tail"} 9.0
                 """;
         BacklogResult result = new BacklogResult("kill");
 
-        assertThat(result.addNode(metrics, 5)).isEqualTo(7);
-        result.addNode(metrics, 0);
-        result.addRejections(metrics, 6);
+        assertThat(result.addNode(metrics, new Counters(5, 1))).isEqualTo(new Counters(7, 2));
+        result.addNode(metrics, Counters.OF_NEW_PROCESS);
+        result.addCounters(metrics, new Counters(6, 2));
 
-        assertThat(BacklogResult.table(List.of(result))).containsPattern("kill +0 +10 +0 +- +- +25 % +.500, 500.");
+        assertThat(BacklogResult.table(List.of(result))).containsPattern("kill +0 +10 +3 +0 +- +- +25 % +.500, 500.");
     }
 
     @Test
