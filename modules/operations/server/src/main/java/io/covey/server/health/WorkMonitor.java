@@ -171,7 +171,7 @@ public final class WorkMonitor implements AutoCloseable {
             case BUSY -> busy;
             case SATURATED -> resources.isSaturated();
             case DISABLED -> !excludesDegraded.getAsBoolean();
-            case VOTER, LACKS_DATA, FORMED -> false; // the cluster adds these
+            case VOTER, QUORUM_ONLY, LACKS_DATA, FORMED -> false; // the cluster adds these
         });
         vitals = new Vitals(
                 fault, flags, sampleSlowestDiskMillis(), resources.storedBytes(), resources.freeBytes(), new BitSet());

@@ -1,5 +1,6 @@
 package io.covey.testkit.cluster;
 
+import io.covey.bucket.BackupPause;
 import io.covey.exclusion.Degradation;
 import io.covey.testkit.check.History;
 import io.covey.testkit.scenario.EventPair;
@@ -82,11 +83,11 @@ final class PairedEvents {
                 drain();
                 then.accept(() -> {});
             }
-            case BACKUP -> {
+            case BACKUP -> { // only its pause; BackupSimulationTest checks the content
                 note.accept(events.nowMillis() + " ms: host " + operated + " pauses the cluster for a backup");
-                SimulatedBackup backup = new SimulatedBackup(events, network, hosts.grid(), runningOn(operated));
-                backup.pause();
-                then.accept(backup::resume);
+                broadcast(member ->
+                        member.backupPause = new BackupPause(hosts.grid().partitions(), events.nowMillis()));
+                then.accept(() -> broadcast(member -> member.backupPause = null));
             }
             case READMISSION -> {
                 GridMember member = runningOn(operated);
@@ -94,6 +95,12 @@ final class PairedEvents {
                 member.diskFault = Degradation.DISK_STALLED;
                 events.after(DEGRADED_MICROS, () -> then.accept(() -> member.diskFault = null));
             }
+        }
+    }
+
+    private void broadcast(Consumer<GridMember> request) {
+        for (GridMember member : hosts.grid().alive()) {
+            network.stream(operated, member.process.host(), member.process, () -> request.accept(member));
         }
     }
 
