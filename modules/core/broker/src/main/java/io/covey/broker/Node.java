@@ -20,6 +20,7 @@ import io.covey.broker.operator.TopicDiagnostics;
 import io.covey.broker.publish.MessageValidator;
 import io.covey.broker.publish.Violation;
 import io.covey.broker.query.QueryCallback;
+import io.covey.broker.recall.RecallPort;
 import io.covey.broker.retained.RetainedMessages;
 import io.covey.broker.rpc.RpcHandler;
 import io.covey.broker.rpc.ScatterGather;
@@ -501,6 +502,11 @@ public final class Node {
     public RankingPort ranking() {
         return shards.get(operatorShard())
                 .ranking(shards.stream().map(shard -> shard.localClients).toList());
+    }
+
+    /** Returns the port that recalls queued messages. Thread-safe. */
+    public RecallPort recalls() {
+        return shards.get(operatorShard()).recalls();
     }
 
     /** Returns the port that cancels delayed messages. Thread-safe. */

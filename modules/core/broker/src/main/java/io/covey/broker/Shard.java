@@ -51,6 +51,7 @@ import io.covey.broker.publish.RouteCache;
 import io.covey.broker.publish.SpreadAppends;
 import io.covey.broker.publish.TenantAdmission;
 import io.covey.broker.query.BucketQueries;
+import io.covey.broker.recall.RecallPort;
 import io.covey.broker.receipt.TrackedPublishes;
 import io.covey.broker.registry.ConnectionRegistry;
 import io.covey.broker.retained.RetainedLocator;
@@ -412,6 +413,10 @@ final class Shard implements ShardLifecycle {
 
     DelayedPort delayed() {
         return new DelayedPort(queries(), lanes);
+    }
+
+    RecallPort recalls() {
+        return new RecallPort(loop, lanes, queries(), loads);
     }
 
     TenantDeletion tenantDeletion() {

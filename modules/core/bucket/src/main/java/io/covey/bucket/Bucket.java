@@ -98,6 +98,7 @@ public final class Bucket {
                 state.spillIndex(),
                 state.sessions(),
                 state.groups(),
+                state.recalls(),
                 state::timeMillis,
                 () -> RunId.sharedOf(owner, version).writer());
     }

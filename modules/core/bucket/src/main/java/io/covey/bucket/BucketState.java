@@ -50,6 +50,7 @@ import io.covey.bucket.query.RankedSearch;
 import io.covey.bucket.query.SlicedSearch;
 import io.covey.bucket.queue.QueueEncoder;
 import io.covey.bucket.queue.SpillIndex;
+import io.covey.bucket.recall.Recalls;
 import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.retained.RetainedStore;
 import io.covey.bucket.session.DurableState;
@@ -112,6 +113,7 @@ public final class BucketState {
     private final SinkQueues sinks;
     private final ReceiptReaders readers;
     private final DelayedStore delayed;
+    private final Recalls recalls;
     private final TenantMaintenance tenants;
     private long batchOwner;
     private boolean routesRequested;
@@ -152,7 +154,8 @@ public final class BucketState {
         delayed = new DelayedStore(memoryAccount, outbox, appendOrigins, retained::checkDelayed);
         sliced = new SlicedSearch(sessions, maintenance, retained, delayed);
         ranked = new RankedSearch(sessions, maintenance, index, groups, retained, sliced);
-        spiller = new QueueSpiller(memoryAccount, spillIndex, sessions, groups, eviction);
+        recalls = new Recalls(memoryAccount, sessions, delayed, outbox);
+        spiller = new QueueSpiller(memoryAccount, spillIndex, sessions, groups, eviction, recalls);
         sinks = new SinkQueues(memoryAccount, sessions, appendOrigins);
         readers = new ReceiptReaders(memoryAccount, index, sessions, groups);
         tenants = new TenantMaintenance(memoryAccount, sessions, groups, retained, delayed, eviction);
@@ -381,6 +384,11 @@ public final class BucketState {
             case READ_QUEUE -> queries.read((MaintenanceCommand.ReadQueue) command);
             case PURGE_QUEUE -> queries.remove((MaintenanceCommand.PurgeQueue) command);
             case PURGE_OLDEST -> queries.remove((MaintenanceCommand.PurgeOldest) command);
+            case RECALL ->
+                recalls.run(
+                        (MaintenanceCommand.Recall) command,
+                        nowMillis,
+                        (durable, consumers) -> spiller.dispatch(durable, nowMillis, consumers));
             case READ_QUEUE_AFTER -> queries.read((MaintenanceCommand.ReadQueueAfter) command);
             case READ_DELAYED -> delayed.read(((MaintenanceCommand.ReadDelayed) command).key());
             case START_MOVE -> moves.start((MaintenanceCommand.StartMove) command);
@@ -470,6 +478,7 @@ public final class BucketState {
         checkPublishers(nowMillis);
         messageIds.expire(nowMillis, TICK_RECORDS_MAX);
         responseLocks.expire(nowMillis);
+        recalls.expire(nowMillis);
         return new Result.TickResult(outbox.oldest());
     }
 
@@ -503,7 +512,7 @@ public final class BucketState {
         origins = Math.min(origins, Math.min(messageIds.dueMillis(), responseLocks.dueMillis()));
         long messages = Math.min(retained.expiryDueMillis(), delayed.dueMillis());
         long queued = Math.min(sessions.finishDueMillis(), sessions.membership().tickDueMillis());
-        return Math.min(origins, Math.min(queued, messages));
+        return Math.min(Math.min(origins, recalls.dueMillis()), Math.min(queued, messages));
     }
 
     /** Builds the batch's result from the command results, the route changes and the new outbox entries. */
@@ -601,6 +610,10 @@ public final class BucketState {
 
     public DelayedStore delayed() {
         return delayed;
+    }
+
+    Recalls recalls() {
+        return recalls;
     }
 
     EventLog eventLog() {

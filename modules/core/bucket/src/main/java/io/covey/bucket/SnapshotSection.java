@@ -85,6 +85,24 @@ enum SnapshotSection {
         void read(BucketState state, ByteReader in) {
             state.sessions().cursors().read(in);
         }
+    },
+
+    /** The progress of the unfinished recalls. */
+    RECALLS {
+        @Override
+        boolean isPresent(BucketState state) {
+            return !state.recalls().isEmpty();
+        }
+
+        @Override
+        void write(BucketState state, ByteWriter out) {
+            state.recalls().write(out);
+        }
+
+        @Override
+        void read(BucketState state, ByteReader in) {
+            state.recalls().read(in);
+        }
     };
 
     private static final int END = 0;

@@ -105,6 +105,7 @@ record DropExplanation(String reason, String limit, long value, String remedy) {
             case SESSION_CLOSED -> withoutLimit(reason, "Use a persistent session to keep messages after a disconnect");
             case CLEAN_START -> withoutLimit(reason, "Connect without Clean Start to resume the session");
             case DELETED -> withoutLimit(reason, "An operator deleted the session or purged its queue");
+            case CANCELLED -> withoutLimit(reason, "An operator recalled the messages");
             case GROUP_ENDED ->
                 withoutLimit(reason, "Declare the group to keep its messages without members; see `covey groups`");
             case MEMBER_LOST -> withoutLimit(reason, "Give the members persistent sessions to survive a node failure");

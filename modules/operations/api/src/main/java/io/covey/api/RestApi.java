@@ -34,6 +34,7 @@ public final class RestApi {
                     TopicsApi.class,
                     RetainedApi.class,
                     DelayedApi.class,
+                    RecallApi.class,
                     MessagesApi.class),
             section(
                     "Integration",

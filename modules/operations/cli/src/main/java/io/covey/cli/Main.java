@@ -5,6 +5,7 @@ import io.covey.cli.files.PasswordCommand;
 import io.covey.cli.files.RuleCommand;
 import io.covey.cli.kubernetes.KubernetesCommand;
 import io.covey.cli.kubernetes.UpgradeCheck;
+import io.covey.cli.messages.RecallCommand;
 import io.covey.cli.messages.TopicCommands;
 import io.covey.cli.mosquitto.ImportCommand;
 import io.covey.cli.operator.AclCommand;
@@ -103,6 +104,7 @@ public final class Main {
             AclCommand.class,
             BanCommand.class,
             DelayedPublishCommand.class,
+            RecallCommand.class,
             TokensCommand.class,
             DashboardCommand.class,
             GroupsCommand.class,

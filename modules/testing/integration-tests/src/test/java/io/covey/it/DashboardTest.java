@@ -37,6 +37,7 @@ class DashboardTest {
             "subscriptions",
             "groups",
             "delayed",
+            "recall",
             "listeners",
             "backup",
             "retained",

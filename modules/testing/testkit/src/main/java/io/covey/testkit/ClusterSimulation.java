@@ -324,7 +324,7 @@ public final class ClusterSimulation {
             return new SimulatedReceipts(world, scenario, tampering);
         }
         if (SimulatedBroadcasts.arePartOf(seed, tampering, scenario)) {
-            return new SimulatedBroadcasts(world, scenario, tampering);
+            return new SimulatedBroadcasts(world, scenario, tampering, seed);
         }
         return SimulatedFleet.isPartOf(seed, tampering, scenario) ? new SimulatedFleet(world, tampering) : null;
     }

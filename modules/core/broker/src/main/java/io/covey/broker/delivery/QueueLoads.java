@@ -37,7 +37,8 @@ public final class QueueLoads {
         });
     }
 
-    void notifyConsumers(Result.QueuesLoaded loaded) {
+    /** Has connections fetch what a bucket has dispatched to them without their request. */
+    public void notifyConsumers(Result.QueuesLoaded loaded) {
         for (Result.QueuesLoaded.Consumer consumer : loaded.consumers()) {
             link.send(consumer.shard(), new ShardMessage.QueueLoaded(consumer.clientId(), consumer.epoch()));
         }

@@ -69,6 +69,11 @@ public final class BucketQueries {
         return new SlicedRanking<>(lanes, throttle, query, max, true);
     }
 
+    /** Starts a slice of a scan when few others are in flight. It gets a callback to run after its response. */
+    public void throttle(Consumer<Runnable> slice) {
+        throttle.submit(slice);
+    }
+
     /** Changes one item in its bucket. */
     public interface Change<T> {
         /** @param done receives the number of changed items, which is 0 if the item no longer qualifies */

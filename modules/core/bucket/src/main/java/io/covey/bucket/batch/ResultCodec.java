@@ -9,6 +9,7 @@ import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.GroupLayout;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.model.recall.RecallCounts;
 import io.covey.bucket.share.QueueSize;
 import io.covey.bucket.tenant.SharedBacklog;
 import io.covey.bucket.tenant.TenantUsage;
@@ -96,6 +97,7 @@ public final class ResultCodec {
             case RETAINED_PAGES -> writeRetainedPages(out, (Result.RetainedPages) result);
             case QUEUES_LOADED -> writeQueuesLoaded(out, (Result.QueuesLoaded) result);
             case DELAYED_CANCELLED -> out.varInt(((Result.DelayedCancelled) result).messages());
+            case RECALLED -> writeRecalled(out, (Result.Recalled) result);
             case RANKED -> writeRanked(out, (Result.Ranked) result);
             case RANKED_SLICE -> writeRankedSlice(out, (Result.RankedSlice) result);
             case QUEUE_ON_DISK -> out;
@@ -194,6 +196,11 @@ public final class ResultCodec {
                         tag == ResultType.PAGES_WITH_VERSION_TAG ? in.varLong() : 0);
             case QUEUES_LOADED -> new Result.QueuesLoaded(ListCodec.read(in, ResultCodec::readConsumer));
             case DELAYED_CANCELLED -> new Result.DelayedCancelled(in.varInt());
+            case RECALLED ->
+                new Result.Recalled(
+                        Result.Recalled.State.values()[in.u8()],
+                        RecallCounts.read(in),
+                        new Result.QueuesLoaded(ListCodec.read(in, ResultCodec::readConsumer)));
             case RANKED -> new Result.Ranked(in.varInt(), ListCodec.read(in, RankedCodec::readItem));
             case RANKED_SLICE ->
                 new Result.RankedSlice(in.varInt(), ListCodec.read(in, RankedCodec::readItem), in.bool(), in.string());
@@ -230,6 +237,10 @@ public final class ResultCodec {
     private static ByteWriter writeRankedSlice(ByteWriter out, Result.RankedSlice slice) {
         ListCodec.write(slice.first(), RankedCodec::writeItem, out.varInt(slice.total()));
         return out.bool(slice.more()).string(slice.after());
+    }
+
+    private static ByteWriter writeRecalled(ByteWriter out, Result.Recalled recalled) {
+        return writeQueuesLoaded(recalled.counts().write(out.u8(recalled.state().ordinal())), recalled.dispatched());
     }
 
     private static ByteWriter writeQueuesLoaded(ByteWriter out, Result.QueuesLoaded loaded) {

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** The {@link Audience}s of a bucket. It numbers their messages, by which each session merges its logs in order. */
 public final class Audiences {
@@ -100,6 +101,17 @@ public final class Audiences {
 
     Audience withId(long id) {
         return Objects.requireNonNull(all.get(id));
+    }
+
+    /** Returns a log, or null if its audience has ended. */
+    public @Nullable BroadcastLog find(LogMatches.Key key) {
+        Audience audience = all.get(key.audience());
+        return audience == null
+                ? null
+                : audience.logs().stream()
+                        .filter(log -> log.lifetimeClass() == key.lifetimeClass())
+                        .findFirst()
+                        .orElse(null);
     }
 
     void remove(Audience audience) {

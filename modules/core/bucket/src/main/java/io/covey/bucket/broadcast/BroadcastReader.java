@@ -36,7 +36,7 @@ public final class BroadcastReader implements PendingBroadcasts {
     private long offlineSinceMillis;
 
     /** The messages of a span in one log. */
-    private record Range(Span span, int index) {
+    record Range(Span span, int index) {
         BroadcastLog log() {
             return span.log(index);
         }
@@ -213,6 +213,14 @@ public final class BroadcastReader implements PendingBroadcasts {
         }
     }
 
+    /** Returns the ranges that have messages. */
+    List<Range> ranges() {
+        List<Range> ranges = new ArrayList<>();
+        forEachRange(ranges::add);
+        ranges.removeIf(range -> range.span.size(range.index) == 0);
+        return ranges;
+    }
+
     private void releaseFinished() {
         Span kept = null;
         for (Span span = spans; span != null; span = span.next) {
@@ -276,9 +284,7 @@ public final class BroadcastReader implements PendingBroadcasts {
 
     /** Returns the range with the newest message, or null if that may be on disk. */
     private @Nullable Range newest() {
-        List<Range> ranges = new ArrayList<>();
-        forEachRange(ranges::add);
-        ranges.removeIf(range -> range.span.size(range.index) == 0);
+        List<Range> ranges = ranges();
         return ranges.stream().anyMatch(range -> range.last() == null)
                 ? null
                 : Collections.max(

@@ -111,6 +111,26 @@ public final class LogStorage {
         return Objects.requireNonNull(runs.higherEntry(position)).getValue();
     }
 
+    /** Returns the first run with messages at or after a position, or null. */
+    @Nullable
+    Run runFrom(long position) {
+        Map.Entry<Long, Run> run = runs.higherEntry(position);
+        return run == null ? null : run.getValue();
+    }
+
+    /** Returns an unused bookmark of the first message at or after a position that is only in memory, or null. */
+    @Nullable
+    Bookmark unwrittenFrom(long position) {
+        Map.Entry<Long, Slot> found = slots.ceilingEntry(Math.max(position, writtenBelow));
+        if (found == null) {
+            return null;
+        }
+        Slot slot = found.getValue();
+        Bookmark bookmark = new Bookmark(found.getKey(), slot.endBytes - slot.entry.queueBytes());
+        bookmark.describe(slot.entry);
+        return bookmark;
+    }
+
     public boolean hasRuns() {
         return !runs.isEmpty();
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Span extends UnorderedList.Element {
     /** The size of a subscription includes an open span, which replaces its entry in the trie. */
-    private static final int CLOSED_BYTES = 96;
+    static final int CLOSED_BYTES = 96;
 
     private static final Bookmark[] NONE = {};
 
@@ -158,6 +158,22 @@ final class Span extends UnorderedList.Element {
                 .recordOutcomes(
                         from(index).position, position.position, reader.queue().clientId(), reason);
         advance(index, position);
+    }
+
+    /** Moves the messages of a range before a position to a closed span of their own, which follows this one. */
+    void splitOff(int index, Bookmark position) {
+        Span front = new Span(reader, audience);
+        BroadcastLog split = log(index);
+        Bookmark from = from(index);
+        audience.spans++;
+        front.starts = bookmarks(
+                index + 1,
+                log -> log.use(log == split ? from : log.end(), 1, 0).awaitedSince(reader.offlineSinceMillis()));
+        front.endAt(bookmarks(index + 1, log -> log.use(log == split ? position : log.end(), 0, 1)));
+        split.countQueued(front.from(index), front.to(index), 1);
+        advance(index, front.to(index));
+        front.next = next;
+        next = front;
     }
 
     /** Removes the last message of a range of a closed span. */

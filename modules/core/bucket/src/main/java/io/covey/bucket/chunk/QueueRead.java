@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param tracked whether the part must list the tracked messages that it drops
  * @param marksSent whether the format version lets that list say which messages were sent
  * @param purgedTenant the tenant whose messages are dropped, or the empty string
+ * @param survey if not null, the read only surveys the range, and neither drops nor keeps a message
  */
 public record QueueRead(
         QueueName queue,
@@ -35,7 +36,8 @@ public record QueueRead(
         TenantSizes tenants,
         boolean tracked,
         boolean marksSent,
-        String purgedTenant) {
+        String purgedTenant,
+        RunSurvey.@Nullable Request survey) {
     /** Creates a read that purges no tenant. */
     public QueueRead(
             QueueName queue,
@@ -49,13 +51,33 @@ public record QueueRead(
             TenantSizes tenants,
             boolean tracked,
             boolean marksSent) {
-        this(queue, range, size, excess, keepBytes, rewrite, limits, nowMillis, tenants, tracked, marksSent, "");
+        this(queue, range, size, excess, keepBytes, rewrite, limits, nowMillis, tenants, tracked, marksSent, "", null);
     }
 
     /** Returns a copy that also drops the messages of a tenant. */
     public QueueRead purging(String tenant) {
         return new QueueRead(
-                queue, range, size, excess, keepBytes, rewrite, limits, nowMillis, tenants, tracked, marksSent, tenant);
+                queue, range, size, excess, keepBytes, rewrite, limits, nowMillis, tenants, tracked, marksSent, tenant,
+                null);
+    }
+
+    /** Returns a read that surveys a range of a run. */
+    public static QueueRead surveying(
+            QueueName queue, ChunkRange range, RunSize size, TenantSizes tenants, RunSurvey.Request survey) {
+        return new QueueRead(
+                queue,
+                range,
+                size,
+                Excess.NONE,
+                RunSurvey.BYTES_MAX,
+                false,
+                QueueLimits.BUCKET_DEFAULTS,
+                0,
+                tenants,
+                false,
+                false,
+                "",
+                survey);
     }
 
     /** Creates a read of a run that needs neither counts by tenant nor outcomes. */
@@ -86,11 +108,12 @@ public record QueueRead(
      * @param payloads creates the reader that deduplicates large payloads
      */
     public @Nullable QueuePart execute(ChunkSource source, Supplier<PayloadReader> payloads) {
-        return new RunScan(this, source, payloads).scan();
+        RunScan scan = new RunScan(this, source, payloads);
+        return survey == null ? scan.scan() : scan.survey(survey);
     }
 
     /** Returns a part that drops the unreadable messages at the front of the run, or null if the first is readable. */
     public @Nullable QueuePart skipUnreadable(ChunkSource source, Supplier<PayloadReader> payloads) {
-        return new RunScan(this, source, payloads).skipUnreadable();
+        return survey == null ? new RunScan(this, source, payloads).skipUnreadable() : null;
     }
 }

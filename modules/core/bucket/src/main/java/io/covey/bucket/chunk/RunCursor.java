@@ -26,6 +26,7 @@ final class RunCursor {
     private long sharedRun;
     private long position;
     private int diskBytes;
+    private long chunkEnd;
 
     /** @param readBytes how much to request from the source at a time */
     RunCursor(ChunkRange range, ChunkSource source, long readBytes, Supplier<PayloadReader> payloads) {
@@ -60,6 +61,11 @@ final class RunCursor {
         return diskBytes;
     }
 
+    /** Returns the end of the chunk with the last entry. */
+    long chunkEnd() {
+        return chunkEnd;
+    }
+
     private boolean openChunk() {
         if (chunks.isEmpty()) {
             chunks.addAll(source.read(range.startingAt(position), readBytes));
@@ -76,6 +82,7 @@ final class RunCursor {
             throw new IllegalStateException("read " + chunk.range() + " instead of " + range.startingAt(position));
         }
         sharedRun = header.sharedRun();
+        chunkEnd = chunk.range().to();
         shared.clear();
         for (long skipped = header.firstPosition(); skipped < position; skipped++) {
             skipEntry();

@@ -76,6 +76,28 @@ final class RunScan {
                         : RunFront.of(entry.message(), entry.queueBytes(), entry.parkedPacketId() != 0));
     }
 
+    @Nullable
+    QueuePart survey(RunSurvey.Request request) {
+        ChunkRange range = read.range();
+        RunSurvey survey = RunSurvey.of(
+                request,
+                new RunCursor(range, source, readBytes(), payloads),
+                !read.tenants().isEmpty());
+        return survey == null
+                ? null
+                : new QueuePart(
+                        read.queue(),
+                        range.run(),
+                        range.from(),
+                        List.of(),
+                        List.of(),
+                        RunSize.ZERO,
+                        RunFront.unknown(0),
+                        false,
+                        TenantSizes.NONE,
+                        survey);
+    }
+
     /** Estimates the encoded size of the messages to drop and to keep. */
     private long readBytes() {
         double ratio =

@@ -22,6 +22,11 @@ public record RunSize(long queueBytes, long expiringBytes, long diskBytes) {
         return new RunSize(queueBytes + entryQueueBytes, expiringBytes + expiring, diskBytes + entryDiskBytes);
     }
 
+    public RunSize plus(RunSize other) {
+        return new RunSize(
+                queueBytes + other.queueBytes, expiringBytes + other.expiringBytes, diskBytes + other.diskBytes);
+    }
+
     public RunSize minus(RunSize other) {
         return new RunSize(
                 queueBytes - other.queueBytes, expiringBytes - other.expiringBytes, diskBytes - other.diskBytes);

@@ -51,6 +51,7 @@ public enum CommandType {
     STORE_DELAYED(40),
     CANCEL_DELAYED(41),
     CANCEL_MATCHING_DELAYED(42),
+    RECALL(170),
     JOIN(64),
     LEAVE(65),
     MEMBER_OFFLINE(66),
@@ -257,6 +258,7 @@ public enum CommandType {
             case STORE_DELAYED -> DelayedCommand.Store.read(in);
             case CANCEL_DELAYED -> DelayedCommand.Cancel.read(in);
             case CANCEL_MATCHING_DELAYED -> DelayedCommand.CancelMatching.read(in);
+            case RECALL -> MaintenanceCommand.Recall.read(in);
             case JOIN -> SharedCommand.Join.read(in, tag);
             case LEAVE -> SharedCommand.Leave.read(in);
             case CHECK_CLAIM -> GroupCommand.CheckClaim.read(in);

@@ -4,6 +4,7 @@ import io.covey.bucket.chunk.QueuePart;
 import io.covey.bucket.chunk.SpilledEntry;
 import io.covey.bucket.model.DelayedKey;
 import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.recall.RecallSelector;
 import io.covey.bucket.numbering.MessageFingerprint;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -403,6 +404,39 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
 
         static FinishMove read(ByteReader in) {
             return new FinishMove(in.varLong(), in.bool());
+        }
+    }
+
+    /**
+     * Runs one slice of a recall, and returns {@link Result.Recalled}. The bucket keeps the progress under the id, so
+     * the sender repeats the same command until the recall is done.
+     *
+     * @param delayed whether to search the delayed messages instead of the queues
+     * @param dryRun whether to only count
+     */
+    record Recall(long id, RecallSelector messages, SessionSelection sessions, boolean delayed, boolean dryRun)
+            implements MaintenanceCommand {
+        /** Stands for a literal asterisk in the pattern of sessions. No client id has it [MQTT-1.5.4-2]. */
+        public static final char ASTERISK = '\0';
+
+        @Override
+        public CommandType type() {
+            return CommandType.RECALL;
+        }
+
+        @Override
+        public int formatMin() {
+            return FormatVersion.RECALLS;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            sessions.write(messages.write(out.i64(id)));
+            out.bool(delayed).bool(dryRun);
+        }
+
+        public static Recall read(ByteReader in) {
+            return new Recall(in.i64(), RecallSelector.read(in), SessionSelection.read(in), in.bool(), in.bool());
         }
     }
 

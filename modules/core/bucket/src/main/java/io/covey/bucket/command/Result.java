@@ -4,6 +4,7 @@ import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.GroupLayout;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.model.recall.RecallCounts;
 import io.covey.bucket.share.QueueSize;
 import io.covey.bucket.tenant.DeferralPath;
 import io.covey.bucket.tenant.SharedBacklog;
@@ -915,6 +916,32 @@ public sealed interface Result {
         @Override
         public ResultType type() {
             return ResultType.PATHS_CHOSEN;
+        }
+    }
+
+    /**
+     * The result of {@link MaintenanceCommand.Recall}. It is cached for retries, because its counts must not get lost.
+     *
+     * @param counts what the recall has found since its previous result
+     * @param dispatched the connections that have messages to fetch now
+     */
+    record Recalled(State state, RecallCounts counts, QueuesLoaded dispatched) implements Result {
+        /** The ordinals are serialized, so do not reorder the constants. */
+        public enum State {
+            DONE,
+            /** The next slice has work. */
+            RUNNING,
+            /** The recall waits for the disk. */
+            READING,
+            /** The recall has ended early, because its messages on disk could not be read. */
+            STALLED,
+            /** The recall has not begun, because too many others are unfinished. */
+            REJECTED
+        }
+
+        @Override
+        public ResultType type() {
+            return ResultType.RECALLED;
         }
     }
 

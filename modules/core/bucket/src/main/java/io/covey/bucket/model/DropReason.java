@@ -49,7 +49,7 @@ public enum DropReason {
     TENANT_QUOTA,
     /** A transient session ended, because a full node disconnected its client. Other disconnects are only logged. */
     SESSION_CLOSED,
-    /** An operator deleted a session or a tenant, or purged a queue. */
+    /** An operator deleted a session or a tenant, purged a queue, or recalled a message. */
     DELETED;
 
     /** Returns the label for a message that a quota has rejected, and whose publisher cannot be notified. */

@@ -65,6 +65,8 @@ public record DropReport(String receiver, Cause cause, long limit, String topic,
         CLEAN_START(null),
         /** An operator deleted the session or purged its queue. */
         DELETED(DropReason.DELETED),
+        /** An operator recalled the message. */
+        CANCELLED(DropReason.DELETED),
         /** The queues of all transient members of a Shared Subscription were full. */
         GROUP_FULL(DropReason.SHARED_NO_ROOM),
         /** A Shared Subscription had no member left that could receive the message. */

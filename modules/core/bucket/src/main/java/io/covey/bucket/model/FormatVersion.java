@@ -76,6 +76,9 @@ public final class FormatVersion {
     /** A purge of one tenant's dead letters leaves the others in place, instead of moving them to the end. */
     public static final int ORDERED_PURGES = 15;
 
+    /** Queued messages can be recalled, which splits runs on disk. */
+    public static final int RECALLS = 15;
+
     /** Nodes enforce bans of client certificates. Earlier nodes would ignore them. */
     public static final int CERTIFICATE_BANS = 15;
 

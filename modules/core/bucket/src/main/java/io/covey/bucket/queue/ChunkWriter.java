@@ -35,9 +35,9 @@ public final class ChunkWriter {
         return shared;
     }
 
-    /** Returns whether this batch may append to the run. Another owner may have appended other messages to it. */
+    /** Returns whether this batch may append to the run. */
     public boolean mayExtend(SpilledRun run) {
-        return run.id().writer() == sharedRun.writer();
+        return run.isExtensibleBy(sharedRun.writer());
     }
 
     public SpilledRun newRun() {

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
-/** The runs of deleted or purged queues that have tracked messages. They stay on disk until each has its outcome. */
+/** The deleted, purged or recalled runs that have tracked messages. They stay on disk until each has its outcome. */
 public final class DeletedRuns {
     /** About as many messages as one plan reads, which is one page of events. */
     private static final int PLANNED_MESSAGES = 512;
@@ -37,7 +37,9 @@ public final class DeletedRuns {
 
     private final MemoryAccount memoryAccount;
     private final SpillIndex spillIndex;
-    private final Map<RunId, Deleted> runs = new LinkedHashMap<>();
+
+    /** A list has more than one run only if a recall has split it. */
+    private final Map<RunId, List<Deleted>> runs = new LinkedHashMap<>();
 
     DeletedRuns(MemoryAccount memoryAccount, SpillIndex spillIndex) {
         this.memoryAccount = memoryAccount;
@@ -50,12 +52,16 @@ public final class DeletedRuns {
 
     void add(QueueName queue, String reason, SpilledRun run) {
         Deleted deleted = new Deleted(queue, reason, run);
-        runs.put(run.id(), deleted);
+        runs.computeIfAbsent(run.id(), id -> new ArrayList<>(1)).add(deleted);
         memoryAccount.add(deleted.bytes());
     }
 
+    private List<Deleted> all() {
+        return runs.values().stream().flatMap(List::stream).toList();
+    }
+
     public void forEach(BiConsumer<QueueName, SpilledRun> action) {
-        runs.values().forEach(deleted -> action.accept(deleted.queue, deleted.run));
+        all().forEach(deleted -> action.accept(deleted.queue, deleted.run));
     }
 
     public boolean needsReads() {
@@ -66,7 +72,8 @@ public final class DeletedRuns {
     public List<QueueRead> plan() {
         List<QueueRead> reads = new ArrayList<>();
         long left = PLANNED_MESSAGES;
-        for (Deleted deleted : runs.values()) {
+        for (Deleted deleted :
+                runs.values().stream().flatMap(List::stream).limit(READS_MAX).toList()) {
             SpilledRun run = deleted.run;
             QueueRead.Excess slice = new QueueRead.Excess(left, 0, QueuePart.Reason.EVICTED, 0);
             reads.add(new QueueRead(
@@ -82,18 +89,24 @@ public final class DeletedRuns {
                     true,
                     memoryAccount.hasFormat(ReplayedFormat.COMPLETE_OUTCOMES)));
             left -= run.messages();
-            if (left <= 0 || reads.size() == READS_MAX) {
+            if (left <= 0) {
                 break;
             }
         }
         return reads;
     }
 
-    /** Records the outcomes of a part, unless it is stale. Returns false if its run is not one of these. */
+    /** Records the outcomes of a part, unless it is stale. Returns false if none of these runs starts with it. */
     public boolean apply(QueuePart part) {
-        Deleted deleted = runs.get(part.run());
+        List<Deleted> sameId = runs.get(part.run());
+        if (sameId == null) {
+            return false;
+        }
+        Deleted deleted = sameId.stream()
+                .filter(each -> each.run.first() == part.from())
+                .findFirst()
+                .orElse(null);
         if (deleted != null
-                && deleted.run.first() == part.from()
                 && part.messages() <= deleted.run.messages()
                 && part.kept().isEmpty()) {
             for (QueuePart.Drop drop : part.drops()) {
@@ -102,7 +115,8 @@ public final class DeletedRuns {
             }
             spillIndex.removeFront(deleted.run, part.messages(), part.size(), part.next());
             if (deleted.run.messages() == 0) {
-                runs.remove(part.run());
+                sameId.remove(deleted);
+                runs.remove(part.run(), List.of());
                 memoryAccount.add(-deleted.bytes());
             }
         }
@@ -110,7 +124,7 @@ public final class DeletedRuns {
     }
 
     public void write(ByteWriter out) {
-        ListCodec.write(List.copyOf(runs.values()), Deleted::write, out);
+        ListCodec.write(all(), Deleted::write, out);
     }
 
     public void read(ByteReader in) {
@@ -122,7 +136,7 @@ public final class DeletedRuns {
     /** Groups the runs by the new partitions of their queues, for {@link #read}. */
     public FragmentSection<?> split(int count) {
         FragmentSection<Deleted> section = new FragmentSection<>((deleted, to) -> Deleted.write(to.out(), deleted));
-        runs.values().forEach(deleted -> section.add(deleted.queue.partition(count), deleted));
+        all().forEach(deleted -> section.add(deleted.queue.partition(count), deleted));
         return section;
     }
 }

@@ -221,10 +221,15 @@ public final class QueueDrops {
         reportAll(new DropReport(queue.clientId(), DropReport.Cause.DELETED, 0, "", count));
     }
 
+    /** Reports that an operator has recalled this many messages. */
+    public void reportRecalled(long count) {
+        reportAll(new DropReport(queue.clientId(), DropReport.Cause.CANCELLED, 0, "", count));
+    }
+
     private void reportAll(DropReport drop) {
         memoryAccount.drops().record(drop);
         QueueObserver observer = memoryAccount.observer();
-        if (observer != null && drop.cause() == DropReport.Cause.DELETED && drop.count() > 0) {
+        if (observer != null && drop.cause().label() == DropReason.DELETED && drop.count() > 0) {
             observer.deleted(drop.receiver(), drop.count());
         }
     }

@@ -8,6 +8,7 @@ import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.slot.UnorderedList;
 import io.covey.protocol.ByteReader;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,9 @@ public final class SpillIndex {
     private final UnorderedList<SpilledQueue> all = new UnorderedList<>();
 
     private final ChunkRanges referenced = new ChunkRanges();
+
+    /** A disk deletes a chunk together with its last position, so a split run references its last chunk to the end. */
+    private final Set<ChunkRange> paddings = new HashSet<>();
 
     /** Queues that may need a read for a consumer, an operator or a limit. */
     private final Set<SpilledQueue> urgent = new LinkedHashSet<>();
@@ -87,6 +91,9 @@ public final class SpillIndex {
         referenced.remove(new ChunkRange(run.id(), run.first(), run.first() + removed));
         RunSize actual = run.remove(removed, size, next);
         count(-removed, -actual.diskBytes());
+        if (run.isSplit() && run.messages() == 0) {
+            paddings.remove(run.padding());
+        }
         return actual.queueBytes();
     }
 
@@ -95,12 +102,22 @@ public final class SpillIndex {
         SpilledRun run = SpilledRun.read(in);
         count(run.messages(), run.size().diskBytes());
         referenced.add(run.range());
+        return padded(run);
+    }
+
+    /** Registers the padding of a run, if it is split, and returns the run. */
+    SpilledRun padded(SpilledRun run) {
+        if (run.isSplit()) {
+            paddings.add(run.padding());
+        }
         return run;
     }
 
     /** Returns a copy of the positions of all runs. */
     public ChunkRanges referenced() {
-        return referenced.copy();
+        ChunkRanges all = referenced.copy();
+        paddings.forEach(all::add);
+        return all;
     }
 
     private void count(long addedMessages, long addedDiskBytes) {

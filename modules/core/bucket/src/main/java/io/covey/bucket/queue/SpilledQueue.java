@@ -2,6 +2,7 @@ package io.covey.bucket.queue;
 
 import io.covey.bucket.chunk.QueuePart;
 import io.covey.bucket.chunk.QueueRead;
+import io.covey.bucket.chunk.RunSurvey;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.replay.ReplayedFormat;
@@ -184,8 +185,8 @@ public final class SpilledQueue extends UnorderedList.Element {
     public int indexOf(QueuePart part) {
         for (int i = 0; i < runs.size(); i++) {
             SpilledRun run = runs.get(i);
-            if (run.id().equals(part.run())) {
-                return run.first() == part.from() && part.messages() <= run.messages() ? i : -1;
+            if (run.id().equals(part.run()) && run.first() == part.from()) {
+                return part.messages() <= run.messages() ? i : -1;
             }
         }
         return -1;
@@ -208,6 +209,33 @@ public final class SpilledQueue extends UnorderedList.Element {
             countTenants(run.tenants(), 1);
         }
         return bytes;
+    }
+
+    /** Makes the piece at the front of a run a run of its own, with the same index. Nothing is written. */
+    public void split(int index, RunSurvey.Piece piece) {
+        SpilledRun run = runs.get(index);
+        if (piece.messages() < run.messages()) {
+            countTenants(run.tenants(), -1);
+            SpilledRun front = spillIndex.padded(run.splitOff(piece));
+            countTenants(front.tenants(), 1);
+            countTenants(run.tenants(), 1);
+            List<SpilledRun> more = new ArrayList<>(runs);
+            more.add(index, front);
+            setRuns(more);
+        }
+    }
+
+    /** Removes a whole run unread. Its tracked messages get their outcomes later, with this reason. */
+    public void removeRun(int index, String reason) {
+        SpilledRun run = runs.get(index);
+        messages -= run.messages();
+        countTenants(run.tenants(), -1);
+        setRuns(runs.stream().filter(other -> other != run).toList());
+        if (run.isTracked()) {
+            spillIndex.deleted().add(name, reason, run);
+        } else {
+            spillIndex.removeFront(run, run.messages(), run.size(), run.front());
+        }
     }
 
     private void setRuns(List<SpilledRun> next) {

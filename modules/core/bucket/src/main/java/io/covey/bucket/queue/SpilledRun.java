@@ -4,6 +4,7 @@ import io.covey.bucket.chunk.ChunkRange;
 import io.covey.bucket.chunk.RunFront;
 import io.covey.bucket.chunk.RunId;
 import io.covey.bucket.chunk.RunSize;
+import io.covey.bucket.chunk.RunSurvey;
 import io.covey.bucket.tenant.TenantSizes;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -32,6 +33,9 @@ public final class SpilledRun {
     private static final int WITH_TENANTS = 2;
     private static final int TRACKED = 4;
     private static final int WITH_UNCONFIRMED = 8;
+    private static final int SPLIT = 16;
+
+    private static final int NOT_SPLIT = -1;
 
     // The id, the size and the front are inlined, because each session of a fleet may have a run.
     private long writer;
@@ -50,6 +54,9 @@ public final class SpilledRun {
     private TenantSizes tenants = TenantSizes.NONE;
     private boolean tracked;
     private long unconfirmedAtMillis = Message.NEVER;
+
+    /** For the front of a run that was {@linkplain #splitOff split}: how many more positions its last chunk has. */
+    private int padding = NOT_SPLIT;
 
     SpilledRun(RunId id) {
         rename(id);
@@ -158,6 +165,40 @@ public final class SpilledRun {
         unconfirmedAtMillis = Message.NEVER;
     }
 
+    /** Returns whether later positions of this run's id have been written, so that it cannot be extended. */
+    public boolean isSplit() {
+        return padding != NOT_SPLIT;
+    }
+
+    /** Returns whether this owner may append to the run. Another one may have appended other messages to it. */
+    public boolean isExtensibleBy(long ownWriter) {
+        return writer == ownWriter && !isSplit();
+    }
+
+    /** Returns the positions after the end of a split run that are in its last chunk. */
+    ChunkRange padding() {
+        return new ChunkRange(id(), end, end + Math.max(0, padding));
+    }
+
+    /** Removes some, but not all, messages from the front, and returns them as a run with the same id. */
+    SpilledRun splitOff(RunSurvey.Piece piece) {
+        SpilledRun front = new SpilledRun(id());
+        front.first = first;
+        front.end = first + piece.messages();
+        front.padding = (int) (piece.chunkEnd() - front.end);
+        front.setFront(front());
+        front.setSize(remove(piece.messages(), piece.size(), piece.next()));
+        front.earliestExpiryMillis = earliestExpiryMillis;
+        front.latestExpiryMillis = latestExpiryMillis;
+        front.expiresInOrder = expiresInOrder;
+        front.tracked = tracked;
+        front.unconfirmedAtMillis = unconfirmedAtMillis;
+        front.addTenants(tenants, 1);
+        addTenants(piece.tenants(), -1);
+        front.addTenants(tenants, -1);
+        return front;
+    }
+
     /** Removes messages from the front, and returns their size. */
     RunSize remove(long count, RunSize size, RunFront next) {
         first += count;
@@ -195,12 +236,16 @@ public final class SpilledRun {
         out.u8((expiresInOrder ? EXPIRES_IN_ORDER : 0)
                 | (tenants.isEmpty() ? 0 : WITH_TENANTS)
                 | (tracked ? TRACKED : 0)
+                | (isSplit() ? SPLIT : 0)
                 | (unconfirmedAtMillis == Message.NEVER ? 0 : WITH_UNCONFIRMED));
         if (unconfirmedAtMillis != Message.NEVER) {
             out.varLong(unconfirmedAtMillis);
         }
         if (!tenants.isEmpty()) {
             tenants.write(out);
+        }
+        if (isSplit()) {
+            out.varInt(padding);
         }
     }
 
@@ -218,6 +263,7 @@ public final class SpilledRun {
         run.expiresInOrder = (flags & EXPIRES_IN_ORDER) != 0;
         run.tenants = (flags & WITH_TENANTS) == 0 ? TenantSizes.NONE : TenantSizes.read(in);
         run.tracked = (flags & TRACKED) != 0;
+        run.padding = (flags & SPLIT) == 0 ? NOT_SPLIT : in.varInt();
         return run;
     }
 }

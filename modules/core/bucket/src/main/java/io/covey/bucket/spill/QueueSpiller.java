@@ -27,6 +27,7 @@ import io.covey.bucket.queue.SharedChunks;
 import io.covey.bucket.queue.SpillIndex;
 import io.covey.bucket.queue.SpillableQueue;
 import io.covey.bucket.queue.SpilledQueue;
+import io.covey.bucket.recall.Recalls;
 import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.session.DormantIndex;
 import io.covey.bucket.session.DurableState;
@@ -60,6 +61,7 @@ public final class QueueSpiller {
     private final SessionTable sessions;
     private final GroupTable groups;
     private final QueueEviction eviction;
+    private final Recalls recalls;
     private @Nullable ReplicationStep step;
     private @Nullable ChunkWriter writer;
     private long spillableBeforeBatch;
@@ -75,7 +77,9 @@ public final class QueueSpiller {
             SpillIndex spillIndex,
             SessionTable sessions,
             GroupTable groups,
-            QueueEviction eviction) {
+            QueueEviction eviction,
+            Recalls recalls) {
+        this.recalls = recalls;
         this.memoryAccount = memoryAccount;
         this.spillIndex = spillIndex;
         this.sessions = sessions;
@@ -221,6 +225,10 @@ public final class QueueSpiller {
     public Result load(MaintenanceCommand.LoadSpilled load, long nowMillis) {
         List<Result.QueuesLoaded.Consumer> consumers = new ArrayList<>();
         for (QueuePart part : load.parts()) {
+            if (part.survey() != null) {
+                recalls.apply(part, part.survey(), nowMillis, changed -> dispatch(changed, nowMillis, consumers));
+                continue;
+            }
             if (spillIndex.deleted().apply(part)) {
                 continue;
             }
@@ -289,15 +297,17 @@ public final class QueueSpiller {
                             .outcomes()
                             .record(part.queue(), message, report.cause().reason()));
         }
+        List<QueuedMessage> kept = part.kept().stream().map(QueuedMessage::of).toList();
+        if (queue instanceof DeliveryQueue own) {
+            kept = recalls.filterLoaded(own, part, kept);
+        }
         if (part.rewrite()) {
-            List<QueuedMessage> kept =
-                    part.kept().stream().map(QueuedMessage::of).toList();
             if (queue instanceof DeliveryQueue own) {
                 kept.forEach(entry -> own.outcomes().reportIfOverdue(entry, nowMillis));
             }
             spilled.insert(index, kept, writer(), REWRITTEN_CHUNK_BYTES);
         } else {
-            part.kept().forEach(entry -> load(QueuedMessage.of(entry), queue));
+            kept.forEach(entry -> load(entry, queue));
         }
         if (spilled.runs().isEmpty()) {
             backlog.closeSpilled(queue::discard);
@@ -327,8 +337,8 @@ public final class QueueSpiller {
         }
     }
 
-    /** Dispatches the loaded messages. The connection fetches them once it is notified, or at its next reconciliation. */
-    private void dispatch(DurableState durable, long nowMillis, List<Result.QueuesLoaded.Consumer> consumers) {
+    /** Dispatches what a load or a recall has brought to the front. The connection fetches them once it is notified, or at its next reconciliation. */
+    public void dispatch(DurableState durable, long nowMillis, List<Result.QueuesLoaded.Consumer> consumers) {
         SessionState session = durable.session();
         List<QueueEntry> dispatched = new ArrayList<>();
         DeliveryQueue queue = durable.queue();

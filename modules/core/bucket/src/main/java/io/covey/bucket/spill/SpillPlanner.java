@@ -19,6 +19,7 @@ import io.covey.bucket.queue.SpillIndex;
 import io.covey.bucket.queue.SpillableQueue;
 import io.covey.bucket.queue.SpilledQueue;
 import io.covey.bucket.queue.SpilledRun;
+import io.covey.bucket.recall.Recalls;
 import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.session.DormantIndex;
 import io.covey.bucket.session.DurableState;
@@ -76,6 +77,7 @@ public final class SpillPlanner {
     private final GroupTable groups;
     private final LongSupplier timeMillis;
     private final SpillIndex index;
+    private final Recalls recalls;
 
     private final LongSupplier writer;
     private final BroadcastPlanner broadcasts;
@@ -163,8 +165,10 @@ public final class SpillPlanner {
             SpillIndex index,
             SessionTable sessions,
             GroupTable groups,
+            Recalls recalls,
             LongSupplier timeMillis,
             LongSupplier writer) {
+        this.recalls = recalls;
         this.writer = writer;
         this.logs = new LogEvictionPlanner(sessions);
         this.inventory = new QueueInventory(sessions, groups, logs, this::receiverOfflineSince);
@@ -271,6 +275,7 @@ public final class SpillPlanner {
                 || !index.expiring().isEmpty()
                 || broadcasts.mayNeedReads()
                 || index.deleted().needsReads()
+                || recalls.needsReads()
                 || sessions.store().dormant().hasReadRequests();
     }
 
@@ -363,6 +368,7 @@ public final class SpillPlanner {
         if (index.deleted().needsReads()) {
             reads.addAll(index.deleted().plan());
         }
+        reads.addAll(0, recalls.plan()); // first, because a load from the same run would make a survey stale
         return reads;
     }
 
@@ -491,7 +497,11 @@ public final class SpillPlanner {
                 return read(spilled, run, QueueRead.Excess.NONE, 0, false);
             }
         }
-        return budget.mergesRuns && offlineSince(spilled) != Summary.CONNECTED ? mergeRead(spilled) : null;
+        boolean fragmented = spilled.runs().size() > SHARING_RUNS_MAX
+                && spilled.runs().stream().anyMatch(SpilledRun::isSplit);
+        return (budget.mergesRuns || fragmented) && offlineSince(spilled) != Summary.CONNECTED
+                ? mergeRead(spilled)
+                : null;
     }
 
     /** Returns a rewrite that appends a small run to its predecessor, or first lets this owner extend that. */
@@ -502,7 +512,7 @@ public final class SpillPlanner {
             if (previous.size().queueBytes() + runs.get(i).size().queueBytes() <= MERGED_BYTES_MAX
                     && (runs.size() > SHARING_RUNS_MAX
                             || previous.sharedBytes() + runs.get(i).sharedBytes() <= UNSHARED_BYTES_MAX)) {
-                SpilledRun run = previous.id().writer() == writer.getAsLong() ? runs.get(i) : previous;
+                SpilledRun run = previous.isExtensibleBy(writer.getAsLong()) ? runs.get(i) : previous;
                 return read(spilled, run, QueueRead.Excess.NONE, MERGED_BYTES_MAX, true);
             }
         }

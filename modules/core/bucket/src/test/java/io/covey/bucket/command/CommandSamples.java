@@ -4,6 +4,7 @@ import io.covey.bucket.chunk.QueuePart;
 import io.covey.bucket.chunk.RunFront;
 import io.covey.bucket.chunk.RunId;
 import io.covey.bucket.chunk.RunSize;
+import io.covey.bucket.chunk.RunSurvey;
 import io.covey.bucket.chunk.SpilledEntry;
 import io.covey.bucket.command.Command.StoreRetained.OnRejection;
 import io.covey.bucket.model.DelayedKey;
@@ -13,6 +14,8 @@ import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.Will;
 import io.covey.bucket.model.event.ClientEvent;
+import io.covey.bucket.model.recall.RecallSelector;
+import io.covey.bucket.tenant.TenantSizes;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
@@ -108,6 +111,30 @@ final class CommandSamples extends Samples<Command> {
         add("subject", new DelayedCommand.Store(new DelayedMessage("c", "u", "peer", message, "s"), 301, 302, ORIGIN));
         add(new DelayedCommand.Cancel(new DelayedKey(301, 302)));
         add(new DelayedCommand.CancelMatching(new DelayedQuery("a/#", "c")));
+        add(new MaintenanceCommand.Recall(
+                301, new RecallSelector("i", "a/#", "t", 302), new SessionSelection("c*", true, -1), true, false));
+        RunSurvey.Piece piece = new RunSurvey.Piece(
+                RecallSelector.Verdict.RECALLED,
+                303,
+                new RunSize(304, 305, 306),
+                TenantSizes.NONE,
+                307,
+                308,
+                309,
+                new RunFront(310, 311, 312));
+        add(
+                "survey",
+                new MaintenanceCommand.LoadSpilled(List.of(new QueuePart(
+                        new QueueName("c", false),
+                        new RunId(301, 302),
+                        313,
+                        List.of(),
+                        List.of(),
+                        RunSize.ZERO,
+                        RunFront.unknown(0),
+                        false,
+                        TenantSizes.NONE,
+                        new RunSurvey(314, List.of(piece))))));
     }
 
     private void events() {

@@ -9,6 +9,7 @@ import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SharedStrategy;
 import io.covey.bucket.model.event.ClientEvent;
+import io.covey.bucket.model.recall.RecallCounts;
 import io.covey.bucket.share.Activity;
 import io.covey.bucket.share.QueueSize;
 import io.covey.bucket.tenant.DeferralPath;
@@ -151,6 +152,10 @@ final class ResultSamples extends Samples<Result> {
         add(new Result.PathsChosen(
                 List.of(DeferralPath.DIRECT, DeferralPath.RESUMED, DeferralPath.DEFERRED, DeferralPath.FINISHED)));
         add(new Result.DelayedCancelled(301));
+        add(new Result.Recalled(
+                Result.Recalled.State.READING,
+                new RecallCounts(301, 302, 303, 304, 305, 306),
+                new Result.QueuesLoaded(List.of())));
     }
 
     private void outbox() {

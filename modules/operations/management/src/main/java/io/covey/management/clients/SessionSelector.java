@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The rules that keep a bulk action from selecting sessions that its caller has not named. */
-final class SessionSelector {
+public final class SessionSelector {
 
     private static final int CONFLICT = 409;
     static final int PAGE_MILLIS_MAX = 3_000;
@@ -37,7 +37,7 @@ final class SessionSelector {
      * Fails with status 409 if a pattern looks like a client id: a session has exactly this id, or a matching one has an
      * asterisk where the pattern has its first, as EVSE ids do. The second rule covers an id that no longer exists.
      */
-    static Future<?> requireUnambiguous(RunningBroker broker, Removal removal, IdPattern pattern) {
+    public static Future<?> requireUnambiguous(RunningBroker broker, Removal removal, IdPattern pattern) {
         if (!pattern.mayBeAnId() || removal.isConfirmed()) {
             return Future.succeededFuture();
         }

@@ -115,7 +115,9 @@ public final class DropFindings {
                         "outdated retained messages were deleted, because their updates did not fit",
                         "Delete unused retained messages, or raise mqtt.memory-limit, mqtt.retained.bytes or the quota of their tenant");
             case DELETED ->
-                new Cause("an operator deleted their session or purged its queue", "The audit log names the operator");
+                new Cause(
+                        "an operator recalled them, deleted their session or purged its queue",
+                        "The audit log names the operator");
             case STORAGE_FULL -> new Cause("the disk of a node was full", "Free disk space, or enlarge the volume");
             case SESSION_CLOSED ->
                 new Cause(

@@ -13,6 +13,7 @@ import {Client} from './clients/client.js';
 import {Clients} from './clients/clients.js';
 import {Configuration} from './configuration/configuration.js';
 import {DelayedMessages} from './messages/delayed.js';
+import {Recall} from './messages/recall.js';
 import {Listeners} from './cluster/listeners.js';
 import {Messages} from './messages/messages.js';
 import {NodeDetails} from './cluster/node.js';
@@ -53,6 +54,7 @@ const PAGES = [
   ['traffic', t('traffic.title'), BusiestTopics, '', 'topics'],
   ['retained', t('common.retainedMessages'), Retained, 'M6 2h12v20l-6-4-6 4zm2 2v14.300l4-2.700 4 2.700V4z'],
   ['delayed', t('delayed.title'), DelayedMessages, 'M6 2h12v6l-4 4 4 4v6H6v-6l4-4-4-4zm2 2v3.200l4 4 4-4V4z'],
+  ['recall', t('recall.title'), Recall, 'M9 4v4h6a6 6 0 0 1 0 12H8v-2h7a4 4 0 0 0 0-8H9v4L3 9z'],
   ['subscriptions', t('common.subscriptions'), Subscriptions, 'M4 5h9v2H4zm0 6h7v2H4zm0 6h9v2H4zm11-9 5 4-5 4v-3h-2v-2h2z'],
   ['groups', t('subscriptions.groups'), SharedGroups, '', 'subscriptions'],
   ['declared', t('declared.title'), DeclaredGroups, '', 'subscriptions'],

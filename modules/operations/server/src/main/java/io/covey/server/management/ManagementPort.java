@@ -57,6 +57,7 @@ import io.covey.management.messages.PublishRoutes;
 import io.covey.management.preview.PreviewRoutes;
 import io.covey.management.query.FindingSource;
 import io.covey.management.rebalance.RebalanceRoutes;
+import io.covey.management.recall.RecallRoutes;
 import io.covey.management.tenants.TenantRoutes;
 import io.covey.management.topics.DelayedRoutes;
 import io.covey.management.topics.GroupDropRoutes;
@@ -367,6 +368,7 @@ public final class ManagementPort {
                 new SubscriptionRoutes(vertx, node, rpc),
                 new GroupDropRoutes(rpc, metrics),
                 new DelayedRoutes(vertx, node, payloads),
+                new RecallRoutes(vertx, node),
                 new ListenerRoutes(rpc, listeners::all),
                 new BackupRoutes(vertx, backup, administration.state(), metrics.meters()),
                 new ClientRoutes(vertx, node, rpc, metrics.history(), histories, health, payloads),

@@ -102,6 +102,7 @@ final class FleetFeatures {
             "subscriptions cmd/meter-7/set",
             "retained",
             "delayed",
+            "recall --filter fleet --dry-run",
             "publish greeting hello");
 
     private static final Pattern SCRIPT = Pattern.compile("ui/[^\"/]+/main\\.js");
@@ -249,6 +250,20 @@ final class FleetFeatures {
         bench.time(node, REST, "broadcast, per session", size)
                 .per(size)
                 .once(run -> rest.call("POST", "/publish", Map.of("topic", "fleet", "qos", 1)));
+        recalls();
+    }
+
+    /** Recalls a broadcast that waits behind another one, which is the most expensive position. */
+    private void recalls() throws IOException {
+        Map<String, Object> id =
+                Map.of("userProperties", List.of(Map.of("name", "message-id", "value", "rollout-" + size)));
+        rest.call("POST", "/publish", Map.of("topic", "fleet", "qos", 1, "properties", id));
+        String recall = "/recall?id=rollout-" + size;
+        request("recall for one session").repeat(run -> rest.call("POST", recall + "&clientId=meter-" + run, Map.of()));
+        bench.time(node, REST, "preview a recall, per session", size)
+                .per(size)
+                .once(run -> rest.call("POST", recall + "&dryRun=true", Map.of()));
+        bench.time(node, REST, "recall, per session", size).per(size).once(run -> rest.call("POST", recall, Map.of()));
     }
 
     private void commands() throws IOException {

@@ -96,7 +96,7 @@ class FeatureFailoverTest {
     @Order(2)
     void sinksAndDelayedMessages() throws Exception {
         SinkFailover sinks = new SinkFailover(site, directory);
-        site.prepare(sinks, new DelayedPublishFailover(site, directory.resolve("backup")));
+        site.prepare(sinks, new RecallFailover(site), new DelayedPublishFailover(site, directory.resolve("backup")));
         site.kill(sinks.runner());
         site.verify();
     }

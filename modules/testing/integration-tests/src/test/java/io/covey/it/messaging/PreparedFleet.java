@@ -22,9 +22,12 @@ public record PreparedFleet(String prefix, int size) {
 
     /** Imports all devices through a node, and returns the response. */
     public JsonObject importThrough(NodeProcess node) {
+        return importThrough(node, List.of("cmd/${clientid}/#"));
+    }
+
+    JsonObject importThrough(NodeProcess node, List<String> subscriptions) {
         String file = IntStream.range(0, size).mapToObj(this::clientId).collect(Collectors.joining("\n"));
-        JsonObject body =
-                JsonObject.of("file", file, "defaults", JsonObject.of("subscriptions", List.of("cmd/${clientid}/#")));
+        JsonObject body = JsonObject.of("file", file, "defaults", JsonObject.of("subscriptions", subscriptions));
         return new JsonObject(node.post("/api/v1/sessions/import", body.encode()));
     }
 

@@ -39,6 +39,7 @@ enum SoakAction {
     STORM(SoakFleetActions::storm),
     REBALANCE(SoakFleetActions::rebalance),
     PREPARE(SoakPreparedSessions::commandNewDevices),
+    RECALL(SoakRecalls::abortRollout),
     RECEIPTS(SoakReceipts::trackCommands),
     BAD_NEIGHBOURS(SoakNeighbours::misbehave),
     GREEDY_TENANT(SoakNeighbours::exceedQuotas),

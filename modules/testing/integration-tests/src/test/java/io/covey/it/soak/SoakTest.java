@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("search")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class SoakTest {
-    private static final String STEPS = "pgbouncer,malformed-readings,bad-neighbours,greedy-tenant,prepare,"
+    private static final String STEPS = "pgbouncer,malformed-readings,bad-neighbours,greedy-tenant,prepare,recall,"
             + "kill-bridge,redeploy,revoke,acl,degrade,offline,restart,kill-all,restore,return,resubscribe";
 
     @Test

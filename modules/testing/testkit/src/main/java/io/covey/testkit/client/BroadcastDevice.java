@@ -135,8 +135,11 @@ final class BroadcastDevice extends SimulatedReceiver {
             }
         } else if (afterSubAck
                 && !notice.rejected
-                && !(publishedTwice && notice.expires)) { // a late copy may outlive the first
+                && !(publishedTwice && notice.isOptional())) { // a late copy may outlive the first
             checkOrder(notice);
+        }
+        if (!seen.get(notice.number) && --notice.arrivalsLeft < 0) {
+            throw violation("received " + notice + ", which was recalled");
         }
         seen.set(notice.number);
         checkSent(notice);
@@ -147,7 +150,7 @@ final class BroadcastDevice extends SimulatedReceiver {
             throw violation("received " + notice + " after a later one");
         }
         Predicate<Notice> overtaken = each -> each.number < notice.number && each.backend.equals(notice.backend);
-        expected.removeIf(overtaken.and(each -> each.expires));
+        expected.removeIf(overtaken.and(Notice::isOptional));
         for (Notice each : expected) {
             if (overtaken.test(each)) {
                 throw violation("received " + notice + " without " + each);
@@ -161,7 +164,7 @@ final class BroadcastDevice extends SimulatedReceiver {
 
     String describeWait() {
         return id + (isConnected() ? "" : " is offline and") + " waits for "
-                + expected.stream().filter(each -> !each.expires).limit(3).toList();
+                + expected.stream().filter(each -> !each.isOptional()).limit(3).toList();
     }
 
     @Override
@@ -170,6 +173,6 @@ final class BroadcastDevice extends SimulatedReceiver {
                 && isSubscribed()
                 && !visiting
                 && !awaitsRelease()
-                && expected.stream().allMatch(each -> each.expires);
+                && expected.stream().allMatch(Notice::isOptional);
     }
 }

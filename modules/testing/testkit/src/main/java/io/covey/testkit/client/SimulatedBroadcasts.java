@@ -1,5 +1,6 @@
 package io.covey.testkit.client;
 
+import io.covey.broker.Node;
 import io.covey.bucket.command.Command;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
@@ -42,6 +43,7 @@ public final class SimulatedBroadcasts implements SimulatedFeature {
     private final List<Backend> backends = new ArrayList<>();
     private final List<Notice> notices = new ArrayList<>();
     private @Nullable Message previousBroadcast;
+    private final @Nullable SimulatedRecalls recalls;
 
     /** A published message. Its number counts the messages of all backends. */
     static final class Notice {
@@ -60,6 +62,14 @@ public final class SimulatedBroadcasts implements SimulatedFeature {
         /** Whether its only transmission was rejected before the fan-out, so that no device may get it. */
         boolean unsent;
 
+        boolean acknowledged;
+
+        /** Whether an operator has begun to recall it. */
+        boolean recalled;
+
+        /** How many more devices may get it, as far as a recall has promised that. */
+        long arrivalsLeft = Long.MAX_VALUE;
+
         private Notice(int number, String backend, String topic, QoS qos, boolean expires) {
             this.number = number;
             this.backend = backend;
@@ -68,14 +78,22 @@ public final class SimulatedBroadcasts implements SimulatedFeature {
             this.expires = expires;
         }
 
+        /** Returns whether a device may never get it. */
+        boolean isOptional() {
+            return expires || recalled;
+        }
+
         @Override
         public String toString() {
             return "message " + number + " of " + backend + " on " + topic + " at " + qos;
         }
     }
 
-    public SimulatedBroadcasts(SimulatedClient.Environment world, Scenario scenario, Tampering tampering) {
+    public SimulatedBroadcasts(SimulatedClient.Environment world, Scenario scenario, Tampering tampering, long seed) {
         this.world = world;
+        this.recalls = tampering == Tampering.NONE && Math.floorMod(seed, 10) == 9
+                ? new SimulatedRecalls(world.events(), notices)
+                : null;
         this.events = world.events();
         this.tampering = tampering;
         this.rejects = scenario.rejectsPublishes();
@@ -118,6 +136,21 @@ public final class SimulatedBroadcasts implements SimulatedFeature {
             backend.connect();
             backend.publishLater();
         }
+        if (recalls != null) {
+            recalls.recallLater();
+        }
+    }
+
+    @Override
+    public Incarnation attach(Node node) {
+        return new Incarnation() {
+            @Override
+            public void serving() {
+                if (recalls != null) {
+                    recalls.use(node);
+                }
+            }
+        };
     }
 
     private static String commandTopic(String clientId) {
@@ -140,6 +173,9 @@ public final class SimulatedBroadcasts implements SimulatedFeature {
     public void stopActivity() {
         backends.forEach(Backend::stop);
         devices.forEach(BroadcastDevice::stop);
+        if (recalls != null) {
+            recalls.stop();
+        }
     }
 
     @Override
@@ -192,16 +228,24 @@ public final class SimulatedBroadcasts implements SimulatedFeature {
                 send(new PubRel(packetId, ReasonCode.SUCCESS, Properties.EMPTY));
                 return;
             }
-            Properties properties = notice.expires
-                    ? Properties.builder()
-                            .add(Property.MESSAGE_EXPIRY_INTERVAL, 3)
-                            .build()
-                    : Properties.EMPTY;
+            Properties.Builder properties = Properties.builder();
+            if (notice.expires) {
+                properties.add(Property.MESSAGE_EXPIRY_INTERVAL, 3);
+            }
+            if (recalls != null) {
+                properties.addUserProperty(Message.ID_PROPERTY, SimulatedRecalls.idOf(notice));
+            }
             History.PublishKey key = new History.PublishKey(id, notice.topic, notice.number);
             history.sent(key, notice.qos, notice.expires, true);
             byte[] payload = key.payload().getBytes(StandardCharsets.UTF_8);
             send(new Publish(
-                    notice.transmissions++ > 0, notice.qos, false, notice.topic, packetId, properties, payload));
+                    notice.transmissions++ > 0,
+                    notice.qos,
+                    false,
+                    notice.topic,
+                    packetId,
+                    properties.build(),
+                    payload));
         }
 
         @Override
@@ -219,6 +263,9 @@ public final class SimulatedBroadcasts implements SimulatedFeature {
                 released = true;
                 transmit();
             } else if (packet instanceof PubAck || packet instanceof PubComp) {
+                if (inFlight != null) {
+                    inFlight.acknowledged = true;
+                }
                 inFlight = null;
                 publishLater();
             }

@@ -27,7 +27,7 @@ public record DeliveryOutcome(TrackedMessage message, String group, String reaso
     public static final String DEAD_LETTER = "dead_letter";
     /** An operator has moved the message to another session, which gets its own outcome. */
     public static final String MOVED = "moved";
-    /** An operator has cancelled the message before its delay had passed. */
+    /** An operator has recalled the message, or cancelled it before its delay had passed. */
     public static final String CANCELLED = "cancelled";
 
     @Override

@@ -114,6 +114,7 @@ export function Client({parameters, mayChange}) {
   const unknown = found.failure?.status === 404;
   const lacking = found.failure?.lacking ? found.failure : null;
   return html`<${Title} text=${html`<${Said} text=${id} />`}>${mayChange && html`<${AddBan} clientId=${id} kind="danger" done=${found.reload} />`}
+    ${mayChange && found.answer?.queueMessages > 0 && html`<a class="button" href=${address('recall', {clientId: id})}>${t('recall.title')}</a>`}
     <a class="button" href=${address('clients')}>${t('client.allClients')}</a><//>
     <${Explain} key=${id} client=${id} mayChange=${mayChange} />
     ${mayChange && html`<${Actions} key=${`act on ${id}`} client=${id} names=${unknown ? [] : possible(found.answer)} done=${found.reload} />`}

@@ -1,0 +1,189 @@
+package io.covey.bucket.recall;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.covey.bucket.PartitionedBuckets;
+import io.covey.bucket.TestBucket;
+import io.covey.bucket.batch.MemoryPressure;
+import io.covey.bucket.command.Command;
+import io.covey.bucket.command.DelayedCommand;
+import io.covey.bucket.command.MaintenanceCommand;
+import io.covey.bucket.command.Result;
+import io.covey.bucket.command.Result.Recalled.State;
+import io.covey.bucket.command.SessionSelection;
+import io.covey.bucket.model.DelayedMessage;
+import io.covey.bucket.model.recall.RecallCounts;
+import io.covey.bucket.model.recall.RecallSelector;
+import io.covey.protocol.Message;
+import io.covey.protocol.Properties;
+import io.covey.protocol.QoS;
+import io.covey.protocol.topic.Namespace;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The cost, the limits and the special cases of a recall. {@code RecallModelTest} checks what it leaves in the queues. */
+class RecallsTest {
+    private static final RecallSelector FIRMWARE = new RecallSelector("", "all/firmware", "", Long.MAX_VALUE);
+
+    private final TestBucket bucket = new TestBucket();
+
+    private void addDevice(String id, String filter) {
+        long epoch = bucket.openQuietly(id, TestBucket.NEVER_EXPIRES).epoch();
+        bucket.runQuietly(
+                new Command.Subscribe(id, epoch, List.of(TestBucket.subscription(filter, QoS.AT_LEAST_ONCE))));
+        bucket.closeQuietly(id, epoch);
+    }
+
+    private static MaintenanceCommand.Recall recall(long id) {
+        return new MaintenanceCommand.Recall(id, FIRMWARE, SessionSelection.ALL, false, false);
+    }
+
+    private RecallCounts finish(MaintenanceCommand.Recall command) {
+        RecallCounts counts = RecallCounts.NONE;
+        Result.Recalled result;
+        do {
+            result = bucket.runQuietly(command);
+            counts = counts.plus(result.counts());
+            assertThat(result.counts().queued()).as("one slice").isLessThanOrEqualTo(SessionSweep.STEPS_MAX);
+            assertThat(result.state()).isIn(State.DONE, State.RUNNING, State.READING);
+            bucket.loadAll();
+        } while (result.state() != State.DONE);
+        return counts;
+    }
+
+    private List<String> receive(String id) {
+        long epoch = bucket.connect(id).epoch();
+        bucket.loadAll();
+        return TestBucket.texts(bucket.fetch(id, epoch, 0).entries());
+    }
+
+    @Test
+    void aFleetLosesABroadcastInSlicesWithoutCopiesOfTheOthers() { // [broadcast cost]
+        int devices = 5_000;
+        IntStream.range(0, devices).forEach(i -> addDevice("d" + i, "all/+"));
+        List.of("before", "firmware", "after").forEach(name -> bucket.publishQuietly("all/" + name, name.repeat(200)));
+        bucket.spillAll(1 << 16);
+        long written = bucket.disk.writtenBytes;
+        long bytes = bucket.owner.statistics().bytes();
+
+        assertThat(finish(recall(1))).isEqualTo(RecallCounts.of(RecallSelector.Verdict.RECALLED, devices));
+
+        assertThat(bucket.disk.writtenBytes).isEqualTo(written);
+        assertThat(bucket.owner.statistics().bytes() - bytes).isLessThan(128L * devices);
+        assertThat(bucket.owner.statistics().queues().messages()).isEqualTo(2L * devices);
+        assertThat(receive("d4999")).containsExactly("before".repeat(200), "after".repeat(200));
+    }
+
+    @Test
+    void aLongQueueWithAlternatingMessagesIsMergedAgain() {
+        addDevice("d", "all/+");
+        IntStream.range(0, 600).forEach(i -> bucket.publishQuietly(i % 2 == 0 ? "all/firmware" : "all/other", "m" + i));
+        bucket.spillAll(1 << 10);
+
+        assertThat(finish(recall(1)).queued()).isEqualTo(300);
+
+        bucket.loadAll();
+        assertThat(bucket.owner.statistics().bytes()).isLessThan(4_000);
+        assertThat(receive("d")).startsWith("m1", "m3", "m5");
+    }
+
+    @Test
+    void splitRunsSurviveAChangeOfThePartitionCount() {
+        PartitionedBuckets before = new PartitionedBuckets(1, TestBucket.NODE_A);
+        TestBucket only = before.ofClient("d");
+        long epoch = only.connect("d").epoch();
+        only.subscribe("d", epoch, "all/+", QoS.AT_LEAST_ONCE);
+        only.close("d", epoch);
+        List.of("before", "firmware", "after").forEach(name -> only.publish("all/" + name, name));
+        only.spillAll(1 << 10);
+        only.run(recall(1));
+        only.loadAll();
+
+        TestBucket restored = before.restore(3).ofClient("d");
+        epoch = restored.connect("d").epoch();
+        restored.loadAll();
+        assertThat(TestBucket.texts(restored.fetch("d", epoch, 0).entries())).containsExactly("before", "after");
+    }
+
+    @Test
+    void aDelayedMessageIsCancelledOnlyForAllSessions() {
+        for (String topic : List.of("all/firmware", "all/other")) {
+            bucket.run(new DelayedCommand.Store(
+                    new DelayedMessage("p", "", "", bucket.message(topic, "x", QoS.AT_LEAST_ONCE)), 60, 10, null));
+        }
+        SessionSelection one = new SessionSelection("d", false, SessionSelection.ALSO_CONNECTED);
+
+        assertThat(finish(new MaintenanceCommand.Recall(1, FIRMWARE, one, true, false)))
+                .isEqualTo(RecallCounts.ofDelayed(0, 1));
+        for (boolean dryRun : List.of(true, false)) {
+            assertThat(finish(new MaintenanceCommand.Recall(2, FIRMWARE, SessionSelection.ALL, true, dryRun)))
+                    .isEqualTo(RecallCounts.ofDelayed(1, 0));
+        }
+        assertThat(finish(new MaintenanceCommand.Recall(3, FIRMWARE, SessionSelection.ALL, true, true)))
+                .isEqualTo(RecallCounts.NONE);
+    }
+
+    @Test
+    void anIdSelectsOnlyTheMessagesOfOneTenant() { // [tenant isolation]
+        Properties id = Properties.builder()
+                .addUserProperty(Message.ID_PROPERTY, "order-1")
+                .build();
+        Message scoped = bucket.message("x", "x", QoS.AT_LEAST_ONCE)
+                .withTopic(Namespace.of("acme").topic("x"), id);
+
+        assertThat(List.of("", "acme", "other"))
+                .filteredOn(tenant -> new RecallSelector("order-1", "", tenant, 0).matches(scoped))
+                .containsExactly("acme");
+    }
+
+    @Test
+    void withheldMessagesAreRecalledToo() {
+        addDevice("d", "all/+");
+        bucket.publish("all/firmware", "denied");
+        long epoch = bucket.connect("d").epoch();
+        bucket.run(new Command.Withhold("d", epoch, 2, new long[] {1}, 0, 0, false, 7));
+
+        assertThat(finish(recall(1))).isEqualTo(RecallCounts.of(RecallSelector.Verdict.RECALLED, 1));
+        assertThat(bucket.describe("d").queue().messages()).isZero();
+    }
+
+    @Test
+    void messagesThatStayForLackOfMemoryAreReported() {
+        IntStream.range(0, 40).forEach(i -> addDevice("d" + i, "all/+"));
+        List.of("before", "firmware").forEach(name -> bucket.publish("all/" + name, name));
+        bucket.room = MemoryPressure.NOTHING;
+        RecallCounts first = finish(recall(1));
+        bucket.room = MemoryPressure.ALL;
+
+        assertThat(first.skipped()).isPositive().isEqualTo(40 - first.queued());
+        assertThat(finish(recall(2)).queued()).isEqualTo(first.skipped());
+    }
+
+    @Test
+    void unfinishedRecallsAreLimitedAndEnd() { // [bounded resources]
+        addDevice("d", "all/+");
+        bucket.publish("all/firmware", "x".repeat(500));
+        bucket.spillAll(1 << 10);
+        long bytes = bucket.owner.statistics().bytes();
+        IntStream.range(0, Recalls.JOBS_MAX)
+                .forEach(id -> assertThat(stateOf(id)).isEqualTo(State.READING));
+        assertThat(stateOf(-1)).isEqualTo(State.REJECTED);
+
+        List<State> states = new ArrayList<>();
+        for (int i = 0; i < 4; i++) { // the disk returns nothing
+            bucket.advanceSeconds(10);
+            states.add(stateOf(0));
+        }
+        assertThat(states).containsExactly(State.READING, State.READING, State.READING, State.STALLED);
+
+        bucket.advanceSeconds(360);
+        bucket.tick();
+        assertThat(bucket.owner.statistics().bytes()).isEqualTo(bytes);
+    }
+
+    private State stateOf(long id) {
+        return bucket.<Result.Recalled>runQuietly(recall(id)).state();
+    }
+}

@@ -1,0 +1,213 @@
+package io.covey.management.recall;
+
+import io.covey.api.Missing;
+import io.covey.api.RecallApi;
+import io.covey.api.RecallApi.RecallRequest;
+import io.covey.api.RecallApi.RecallResult;
+import io.covey.api.RecallApi.RecallTarget;
+import io.covey.api.confirm.Effect;
+import io.covey.broker.Node;
+import io.covey.broker.recall.RecallPort;
+import io.covey.broker.recall.RecallProgress;
+import io.covey.bucket.command.MaintenanceCommand;
+import io.covey.bucket.command.SessionSelection;
+import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.recall.RecallCounts;
+import io.covey.bucket.model.recall.RecallSelector;
+import io.covey.bucket.recall.Recalls;
+import io.covey.management.clients.SessionSelector;
+import io.covey.management.confirm.Removal;
+import io.covey.management.http.ApiException;
+import io.covey.management.http.ApiRouter;
+import io.covey.management.http.Reply;
+import io.covey.management.http.Routes;
+import io.covey.management.query.IdPattern;
+import io.covey.management.query.RunningBroker;
+import io.covey.management.query.TenantParameter;
+import io.covey.protocol.topic.Namespace;
+import io.covey.protocol.topic.TopicFilters;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.ext.web.Router;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The route that recalls queued and delayed messages. Confined to the management event loop. */
+public final class RecallRoutes implements Routes {
+    private static final int CONFLICT = 409;
+    private static final int TOO_MANY_REQUESTS = 429;
+
+    /** How often a running recall checks whether its caller has cancelled it. */
+    private static final int STEP_MILLIS = 200;
+
+    /** Each of the two rounds of a step can wait for a partition. */
+    private static final long STEP_TIMEOUT_MILLIS = 3L * RecallPort.TIMEOUT_MILLIS;
+
+    private final Vertx vertx;
+    private final RunningBroker broker;
+
+    /** @param vertx provides the management event loop */
+    public RecallRoutes(Vertx vertx, RunningBroker broker) {
+        this.vertx = vertx;
+        this.broker = broker;
+    }
+
+    @Override
+    public void mount(Router router) {
+        new ApiRouter(router).on(RecallApi.RECALL, this::recall);
+    }
+
+    private void recall(RecallRequest request, Reply<RecallResult> reply) {
+        RecallTarget target = request.target();
+        validate(target);
+        Namespace namespace = TenantParameter.namespace(target.tenant());
+        Node node = broker.requireServing();
+        if (node.state().members().formatVersion() < FormatVersion.RECALLS) {
+            throw new ApiException(
+                    CONFLICT, "a recall needs format version " + FormatVersion.RECALLS + "; complete the upgrade");
+        }
+        Removal removal = new Removal(
+                reply,
+                request.confirmation(),
+                List.of("recall", target),
+                describe(target),
+                broker.clusterMillis(),
+                Effect.MESSAGES,
+                Effect.DELAYED);
+        removal.allowNewMessages(request.withNewMessages());
+        String given = target.clientId() == null ? target.match() : target.clientId();
+        String clients = given == null ? null : TenantParameter.clientId(namespace, given);
+        IdPattern pattern = clients == null
+                ? null
+                : target.match() == null ? new IdPattern(List.of(clients)) : IdPattern.of(clients);
+        RecallSelector messages = new RecallSelector(
+                Objects.requireNonNullElse(target.id(), ""),
+                target.filter() == null ? "" : TenantParameter.topic(namespace, target.filter()),
+                clients == null ? Objects.requireNonNullElse(target.tenant(), "") : Namespace.tenantOf(clients),
+                removal.isDryRun() || removal.sparesNewMessages() ? removal.asOfMillis() : Long.MAX_VALUE);
+        RecallProgress start = startOf(removal);
+        Run run = new Run(
+                node.recalls(),
+                new RecallPort.Request(messages, selection(pattern), removal.isDryRun()),
+                removal,
+                reply);
+        removal.keepAlive();
+        (pattern == null ? Future.succeededFuture() : SessionSelector.requireUnambiguous(broker, removal, pattern))
+                .onComplete(checked -> run.step(start), removal::fail);
+    }
+
+    private static void validate(RecallTarget target) {
+        if (target.id() == null && target.filter() == null) {
+            throw new ApiException("the parameter id or filter is required");
+        }
+        if (Stream.of(target.id(), target.filter(), target.clientId(), target.match())
+                .anyMatch(""::equals)) {
+            throw new ApiException("id, filter, clientId and match must not be empty; omit a parameter to match all");
+        }
+        if (target.clientId() != null && target.match() != null) {
+            throw new ApiException("clientId and match cannot be combined");
+        }
+        String filter = target.filter();
+        if (filter != null && (!TopicFilters.isValidFilter(filter) || TopicFilters.isShared(filter))) {
+            throw new ApiException(
+                    "filter must be a Topic Filter such as firmware/+ or commands/#, without $share, not '" + filter
+                            + "'");
+        }
+    }
+
+    private static SessionSelection selection(@Nullable IdPattern pattern) {
+        if (pattern == null) {
+            return SessionSelection.ALL;
+        }
+        String text = pattern.isLiteral()
+                ? pattern.glob()
+                : pattern.parts().stream()
+                        .map(part -> part.replace('*', MaintenanceCommand.Recall.ASTERISK))
+                        .collect(Collectors.joining("*"));
+        return new SessionSelection(text, !pattern.isLiteral(), SessionSelection.ALSO_CONNECTED);
+    }
+
+    private static RecallProgress startOf(Removal removal) {
+        String cursor = removal.resumesAfter();
+        RecallProgress start = cursor == null
+                ? RecallProgress.start(ThreadLocalRandom.current().nextLong())
+                : RecallProgress.parse(cursor);
+        if (start == null) {
+            throw new ApiException("confirm must be effect.confirm or effect.next of this request");
+        }
+        return start;
+    }
+
+    private static String describe(RecallTarget target) {
+        return "recalls the messages"
+                + (target.id() == null ? "" : " with the id " + target.id())
+                + (target.filter() == null ? "" : " to " + target.filter())
+                + (target.clientId() == null ? "" : " for " + target.clientId())
+                + (target.match() == null ? "" : " for " + target.match())
+                + (target.tenant() == null ? "" : " of the tenant " + target.tenant());
+    }
+
+    /** One request. */
+    private final class Run {
+        private final RecallPort port;
+        private final RecallPort.Request request;
+        private final Removal removal;
+        private final Reply<RecallResult> reply;
+        private RecallCounts counts = RecallCounts.NONE;
+
+        Run(RecallPort port, RecallPort.Request request, Removal removal, Reply<RecallResult> reply) {
+            this.port = port;
+            this.request = request;
+            this.removal = removal;
+            this.reply = reply;
+        }
+
+        void step(RecallProgress from) {
+            Context own = vertx.getOrCreateContext();
+            Promise<RecallPort.Outcome> result = Promise.promise();
+            port.run(request, from, STEP_MILLIS, outcome -> own.runOnContext(back -> result.complete(outcome)));
+            result.future()
+                    .timeout(STEP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                    .onComplete(
+                            this::proceed,
+                            timeout -> removal.fail(new ApiException(
+                                    RunningBroker.UNAVAILABLE, "this node has stopped serving; repeat the recall")));
+        }
+
+        private void proceed(RecallPort.Outcome outcome) {
+            counts = counts.plus(outcome.counts());
+            removal.counts().add(Effect.MESSAGES, outcome.counts().queued());
+            removal.counts().add(Effect.DELAYED, outcome.counts().delayed());
+            removal.scan()
+                    .addMissing(Missing.ofPartitions(
+                            outcome.progress().failed().stream().sorted().toList()));
+            if (outcome.rejected()) {
+                removal.finish();
+                removal.fail(new ApiException(
+                        TOO_MANY_REQUESTS,
+                        "a partition has " + Recalls.JOBS_MAX + " unfinished recalls; repeat this one later"));
+            } else if (outcome.complete() || removal.scan().isCancelled() || removal.isSliceOver()) {
+                if (!outcome.complete()) {
+                    removal.leaveRest(outcome.progress().text());
+                }
+                reply.send(new RecallResult(
+                        removal.isDryRun() ? 0 : counts.queued() + counts.delayed(),
+                        counts.sent(),
+                        counts.newer(),
+                        counts.delayedKept(),
+                        counts.skipped(),
+                        removal.scan().missing(),
+                        removal.finish()));
+            } else {
+                step(outcome.progress());
+            }
+        }
+    }
+}

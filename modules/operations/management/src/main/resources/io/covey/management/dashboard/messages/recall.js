@@ -1,0 +1,65 @@
+// Recalls queued and delayed messages.
+import {html, useState} from '../common/page.js';
+import {t} from '../i18n/text.js';
+import {Card, Field, Notice, Title} from '../common/parts.js';
+import {RemovalDialog, target} from '../common/removal.js';
+import {useTenantsEnabled} from '../common/tenancy.js';
+
+/** @typedef {{sent: number, newer: number, delayedKept: number, skipped: number}} Staying */
+
+/** @type {(keyof Staying)[]} */
+const STAYING = ['sent', 'newer', 'delayedKept', 'skipped'];
+
+/**
+ * Returns a recall whose responses have the sums over all its slices so far.
+ *
+ * @param {Record<string, string | undefined>} query
+ * @returns {import('../common/removal.js').Target}
+ */
+function summing(query) {
+  const {send} = target('POST', 'recall', query);
+  /** @type {any} */
+  let previous = null;
+  return {async send(parameters, signal) {
+    const response = await send(parameters, signal);
+    if (parameters.confirm && parameters.confirm === previous?.effect?.next) {
+      STAYING.forEach((kind) => {
+        response[kind] += previous[kind];
+      });
+    }
+    previous = response;
+    return response;
+  }};
+}
+
+/** @param {Staying} response */
+function staying({sent, newer, delayedKept, skipped}) {
+  return html`<p>${t('recall.sent', {n: sent})}</p>
+    ${newer > 0 && html`<${Notice} kind="warning" title=${t('recall.newer', {n: newer})} />`}
+    ${delayedKept > 0 && html`<${Notice} kind="warning" title=${t('recall.delayedKept', {n: delayedKept})} />`}
+    ${skipped > 0 && html`<${Notice} kind="warning" title=${t('recall.skipped', {n: skipped})} />`}`;
+}
+
+/** @param {{parameters: Record<string, string>, mayChange: boolean}} properties */
+export function Recall({parameters, mayChange}) {
+  const [fields, setFields] = useState(/** @type {Record<string, string>} */ ({clientId: parameters.clientId}));
+  const [opened, open] = useState(/** @type {import('../common/removal.js').Target | null} */ (null));
+  const hasTenants = useTenantsEnabled();
+  /** @type {(name: string, label: unknown, example?: string) => unknown} */
+  const field = (name, label, example) => html`<${Field} label=${label}><input name=${name} value=${fields[name] ?? ''} placeholder=${example}
+    autocomplete="off" spellcheck=${false} onInput=${(/** @type {{target: HTMLInputElement}} */ event) => setFields({...fields, [name]: event.target.value})} /><//>`;
+  /** @param {Event} event */
+  function submit(event) {
+    event.preventDefault();
+    open(summing(Object.fromEntries(Object.entries(fields).filter(([, value]) => value))));
+  }
+  return html`<${Title} text=${t('recall.title')} />
+    <${Card}><p>${t('recall.about')}</p>${mayChange ? html`<form class="stack" onSubmit=${submit}>
+      ${field('id', t('recall.id'), 'rollout-7')}${field('filter', t('common.topicFilter'), 'firmware/#')}
+      ${field('clientId', t('recall.client'))}${field('match', t('recall.match'), 'charger-*')}
+      ${hasTenants && field('tenant', t('recall.tenant'))}
+      <div class="actions"><button class="main" disabled=${!fields.id && !fields.filter}>${t('recall.preview')}</button></div>
+    </form>` : html`<p>${t('recall.denied')}</p>`}<//>
+    ${opened && html`<${RemovalDialog} sliced title=${t('recall.title')} targets=${[opened]} newMessages="withNewMessages"
+      remark=${staying} close=${() => open(null)} />`}`;
+}
