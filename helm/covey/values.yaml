@@ -114,7 +114,7 @@ management:
   operators: []
   # A Secret with API tokens under the key `tokens`, one per line as `read TOKEN` or `operate TOKEN`.
   tokensSecret: ""
-  # Single sign-on: issuer, audience, roleClaim, operate, read, monitor, clientId and more; see docs/guides/secure/single-sign-on.md.
+  # Single sign-on: issuer, audience, roleClaim, operate, read, support, monitor, clientId and more; see docs/guides/secure/single-sign-on.md.
   oidc: {}
   service:
     # Whether to create a Service for the dashboard and the REST API. The Ingress and backups imply it.

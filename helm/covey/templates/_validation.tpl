@@ -95,8 +95,8 @@ autoscaling.minReplicas: must not exceed autoscaling.maxReplicas
 autoscaling: set targetCPUUtilizationPercentage, targetMemoryUtilizationPercentage, targetConnections or targetMessagesPerSecond
 {{- else if and .drain.enabled (lt (int .terminationGracePeriodSeconds) $grace) }}
 terminationGracePeriodSeconds: {{ .terminationGracePeriodSeconds }} is too short for drain.deadlineSeconds={{ .drain.deadlineSeconds }}; it must be at least {{ $grace }}
-{{- else if and $oidc (not (and $oidc.issuer $oidc.audience $oidc.roleClaim (or $oidc.operate $oidc.read $oidc.monitor))) }}
-management.oidc: requires issuer, audience, roleClaim, and at least one of operate, read and monitor
+{{- else if and $oidc (not (and $oidc.issuer $oidc.audience $oidc.roleClaim (or $oidc.operate $oidc.read $oidc.support $oidc.monitor))) }}
+management.oidc: requires issuer, audience, roleClaim, and at least one of operate, read, support and monitor
 {{- else if and (or .management.ingress.enabled (ne .management.service.type "ClusterIP")) (not $.State.hasCredentials) }}
 management.ingress, management.service.type: exposing the dashboard requires management.usersSecret or management.tokensSecret, or management.oidc
 {{- else if and .scaleDownGuard.enabled (lt $.State.kubernetes 30) }}

@@ -51,8 +51,12 @@ public final class ManagementKeys {
             .describe("users in management.users-file who see no message payloads")
             .list("");
 
+    public static final Key<List<String>> SUPPORT = KEYS.define("management.support")
+            .describe("users in management.users-file who see no message payloads, but can disconnect and ban clients")
+            .list("");
+
     public static final Key<String> TOKENS_FILE = KEYS.define("management.tokens-file")
-            .describe("API tokens, one per line as `monitor TOKEN`, `read TOKEN`, `operate TOKEN` or"
+            .describe("API tokens, one per line as `monitor TOKEN`, `support TOKEN`, `read TOKEN`, `operate TOKEN` or"
                     + " `publish TOKEN FILTER...`; a token can also be given"
                     + " as sha256: followed by its hash; reloaded when it changes")
             .knownAs("api_key.bootstrap_file", "", "")

@@ -29,6 +29,11 @@ public final class OidcKeys {
             .describe("values of the role claim that grant the read role")
             .list("");
 
+    public static final Key<List<String>> SUPPORT = KEYS.define("management.oidc.support")
+            .describe(
+                    "values of the role claim that grant the support role, which sees no payloads, but can disconnect and ban clients")
+            .list("");
+
     public static final Key<List<String>> MONITOR = KEYS.define("management.oidc.monitor")
             .describe("values of the role claim that grant the monitor role, which sees no payloads")
             .list("");

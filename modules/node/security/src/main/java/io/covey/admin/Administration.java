@@ -122,7 +122,13 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
         store.onSync(userRecords::refresh);
         this.users = new Users(store, userRecords);
         this.bans = new Bans(store, node::formatVersion);
-        this.tokens = new ApiTokens(store);
+        this.tokens = new ApiTokens(
+                store,
+                node::formatVersion,
+                task -> run(() -> {
+                    task.run();
+                    return true;
+                }));
         this.overrides = new Overrides(store, node);
         this.audit = new AuditEntries(store);
         this.lastBackup = new LastBackup(store, node);

@@ -3,19 +3,30 @@ package io.covey.admin;
 import io.covey.auth.grant.Grant;
 import io.covey.auth.grant.ManagementRole;
 import io.covey.auth.hash.Digest;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.config.ConfigurationException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The named tokens of the REST API. Only their SHA-256 digests are stored; a token is random, so it needs no slow hash.
@@ -30,8 +41,24 @@ public final class ApiTokens {
     private static final String ROLE = "role";
     private static final String TOPICS = "topics";
     private static final String CREATED_AT = "createdAt";
+    private static final String EXPIRES_AT = "expiresAt";
+    private static final String USED_AT = "usedAt";
+
+    /** The last use is a record apart from the token, which a late write therefore cannot bring back. */
+    private static final String USE_PREFIX = "token-use/";
+
+    /** A use is stored only if the previous one is this old, so that the writes do not grow with the requests. */
+    private static final Duration USE_PRECISION = Duration.ofMinutes(1);
+
+    private static final Logger LOG = LoggerFactory.getLogger("io.covey.admin.ApiTokens");
 
     private final AdminStore store;
+    private final IntSupplier formatVersion;
+    private final Function<Runnable, CompletableFuture<?>> background;
+
+    /** The last use of each token that this node has found in the store, or has tried to store. */
+    private final Map<Token, Instant> knownUses = new ConcurrentHashMap<>();
+
     private final SecureRandom random = new SecureRandom();
     private volatile Map<String, Token> byDigest = Map.of();
 
@@ -39,10 +66,18 @@ public final class ApiTokens {
      * A token without its secret.
      *
      * @param createdAt a time in RFC 3339 format
+     * @param expiresAt null if it never expires
      */
-    public record Token(String name, Grant grant, String createdAt) {}
+    public record Token(
+            String name,
+            Grant grant,
+            String createdAt,
+            @Nullable Instant expiresAt) {}
 
-    ApiTokens(AdminStore store) {
+    /** @param background runs a task like {@link Administration#run} */
+    ApiTokens(AdminStore store, IntSupplier formatVersion, Function<Runnable, CompletableFuture<?>> background) {
+        this.formatVersion = formatVersion;
+        this.background = background;
         this.store = store;
     }
 
@@ -50,9 +85,12 @@ public final class ApiTokens {
         Map<String, Token> tokens = new HashMap<>();
         store.records(RecordKind.TOKEN).forEach((name, record) -> {
             JsonObject json = RecordCache.json(record);
-            tokens.put(json.getString(DIGEST), new Token(name, grantOf(json), json.getString(CREATED_AT)));
+            tokens.put(
+                    json.getString(DIGEST),
+                    new Token(name, grantOf(json), json.getString(CREATED_AT), json.getInstant(EXPIRES_AT)));
         });
         byDigest = Map.copyOf(tokens);
+        knownUses.keySet().retainAll(Set.copyOf(tokens.values()));
     }
 
     private static Grant grantOf(JsonObject json) {
@@ -64,9 +102,53 @@ public final class ApiTokens {
         return byDigest.isEmpty();
     }
 
-    /** Returns the token with this secret, or null. */
+    /** Returns the token with this secret, even if it has expired, or null. */
     public @Nullable Token find(byte[] secret) {
         return byDigest.get(digest(secret));
+    }
+
+    /** Returns whether a token is still valid, and if so records its use. Does not block, and may run on any thread. */
+    public boolean use(Token token, Instant now) {
+        if (token.expiresAt() != null && !now.isBefore(token.expiresAt())) {
+            return false;
+        }
+        if (!isRecent(knownUses.get(token), now)) {
+            recordUse(token, now);
+        }
+        return true;
+    }
+
+    private static boolean isRecent(@Nullable Instant use, Instant now) {
+        return use != null && Duration.between(use, now).abs().compareTo(USE_PRECISION) < 0;
+    }
+
+    private void recordUse(Token token, Instant now) {
+        Instant stored = lastUse(token);
+        if (stored != null && isRecent(stored, now)) {
+            knownUses.put(token, stored);
+            return;
+        }
+        knownUses.put(token, now);
+        var unused = background.apply(() -> storeUse(token, now)).exceptionally(failure -> {
+            LOG.debug("cannot store the use of a token; token={}", token.name(), failure);
+            return null;
+        });
+    }
+
+    private void storeUse(Token token, Instant at) {
+        if (token.equals(named(token.name()))) {
+            JsonObject use = new JsonObject()
+                    .put(USED_AT, at.truncatedTo(ChronoUnit.SECONDS))
+                    .put(CREATED_AT, token.createdAt());
+            store.write(List.of(Change.put(RecordKind.IDENTITY, USE_PREFIX + token.name(), use)));
+        }
+    }
+
+    /** Returns when any node last accepted a token, or null. */
+    public @Nullable Instant lastUse(Token token) {
+        JsonObject use = store.get(RecordKind.IDENTITY, USE_PREFIX + token.name());
+        // An import may have replaced the token by another one with the same name.
+        return use != null && token.createdAt().equals(use.getString(CREATED_AT)) ? use.getInstant(USED_AT) : null;
     }
 
     /** Returns all tokens by the hexadecimal SHA-256 digest of their secrets. */
@@ -108,6 +190,12 @@ public final class ApiTokens {
                     "the token '" + token.name() + "' needs a sha256 of 64 lowercase hexadecimal digits");
         }
         ManagementRole role = token.grant().role();
+        if ((role == ManagementRole.SUPPORT || token.expiresAt() != null)
+                && formatVersion.getAsInt() < FormatVersion.SUPPORT_TOKENS) {
+            throw new ConfigurationException(
+                    "a token that expires or has the support role needs cluster.format-version "
+                            + FormatVersion.SUPPORT_TOKENS + "; complete the upgrade");
+        }
         JsonObject json = new JsonObject()
                 .put(DIGEST, digest)
                 .put(OPERATES, role == ManagementRole.OPERATE)
@@ -115,12 +203,16 @@ public final class ApiTokens {
         if (role != ManagementRole.OPERATE && role != ManagementRole.READ) {
             json.put(ROLE, role.label()).put(TOPICS, new JsonArray(token.grant().topics()));
         }
+        if (token.expiresAt() != null) {
+            json.put(EXPIRES_AT, token.expiresAt());
+        }
         return Change.put(RecordKind.TOKEN, token.name(), json);
     }
 
     /** Revokes a token. */
     public void delete(String name) {
-        store.write(List.of(Change.delete(RecordKind.TOKEN, name)));
+        store.write(
+                List.of(Change.delete(RecordKind.TOKEN, name), Change.delete(RecordKind.IDENTITY, USE_PREFIX + name)));
     }
 
     private static String digest(byte[] secret) {

@@ -11,7 +11,9 @@ import io.covey.bucket.model.FormatVersion;
 import io.covey.config.ConfigurationException;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -218,8 +220,9 @@ class AdministrationTest {
     @Test
     void aTokenIsFoundByItsSecretUntilItIsDeleted() {
         byte[] secret = a.state
-                .run(() ->
-                        a.state.tokens().create(new ApiTokens.Token("deploy", Grant.of(ManagementRole.OPERATE), "now")))
+                .run(() -> a.state
+                        .tokens()
+                        .create(new ApiTokens.Token("deploy", Grant.of(ManagementRole.OPERATE), "now", null)))
                 .join()
                 .getBytes(StandardCharsets.US_ASCII);
         b.state.sync().join();
@@ -229,6 +232,29 @@ class AdministrationTest {
         a.run(() -> a.state.tokens().delete("deploy"));
         b.state.sync().join();
         assertThat(b.state.tokens().find(secret)).isNull();
+    }
+
+    @Test
+    void theUseOfATokenIsStoredOnceAMinuteForAllNodes() {
+        Instant start = Instant.parse("2027-01-01T00:00:00Z");
+        ApiTokens.Token token =
+                new ApiTokens.Token("help", Grant.of(ManagementRole.SUPPORT), "now", start.plusSeconds(150));
+        assertThatThrownBy(() -> a.run(() -> a.state.tokens().create(token))).hasMessageContaining("format-version 15");
+        a.formatVersion = FormatVersion.NEWEST;
+        a.run(() -> a.state.tokens().create(token));
+
+        Set<Instant> stored = new LinkedHashSet<>();
+        for (int second = 0; second < 200; second += 10) {
+            Administration node = (second % 20 == 0 ? a : b).state;
+            node.sync().join();
+            assertThat(node.tokens().use(token, start.plusSeconds(second))).isEqualTo(second < 150);
+            node.sync().join();
+            stored.add(b.state.run(() -> b.state.tokens().lastUse(token)).join());
+        }
+        assertThat(stored).containsExactly(start, start.plusSeconds(60), start.plusSeconds(120));
+
+        a.run(() -> a.state.tokens().delete("help"));
+        assertThat(a.state.tokens().lastUse(token)).isNull();
     }
 
     @Test

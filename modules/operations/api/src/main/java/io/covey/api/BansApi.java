@@ -24,12 +24,14 @@ public final class BansApi {
 
     public static final Endpoint<BanRequest, BanAdded> ADD = Endpoint.post("/api/v1/bans")
             .id("postBans")
+            .allowsSupportRole()
             .summary("Ban and disconnect a client id, user, address, network or certificate")
             .error(409, "A longer ban exists, and replace is false")
             .build(BanRequest.class, BanAdded.class);
 
     public static final Endpoint<BanKey, ChangeStatus> LIFT = Endpoint.delete("/api/v1/bans")
             .id("deleteBans")
+            .allowsSupportRole()
             .summary("Lift a ban")
             .error(404, "There is no such ban")
             .build(BanKey.class, ChangeStatus.class);

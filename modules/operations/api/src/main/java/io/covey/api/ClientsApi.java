@@ -33,6 +33,7 @@ public final class ClientsApi {
 
     public static final Endpoint<BulkAction, ActionResult> ACT_ON_ALL = Endpoint.post("/api/v1/clients/actions")
             .id("postClientsActions")
+            .allowsSupportRole()
             .summary("Run an action on all matching clients")
             .error(409, "clientId is a pattern and also looks like a client id")
             .description(
@@ -60,6 +61,7 @@ public final class ClientsApi {
 
     public static final Endpoint<SingleAction, ActionResult> ACT = Endpoint.post("/api/v1/clients/{clientId}/actions")
             .id("postClientsClientidActions")
+            .allowsSupportRole()
             .summary("Run an action on one client")
             .error(404, "The client does not exist")
             .error(412, Confirmation.OUTDATED)

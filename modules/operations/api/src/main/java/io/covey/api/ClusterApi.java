@@ -93,7 +93,7 @@ public final class ClusterApi {
     public record Caller(
             @Nullable String user,
 
-            @OneOf({"read", "operate", "monitor", "publish"})
+            @OneOf({"read", "operate", "monitor", "support", "publish"})
             String role,
 
             @Doc("whether the caller has signed in through the dashboard, and so can sign out")

@@ -146,11 +146,12 @@ public final class ExportApi {
     public record ImportedToken(
             String name,
 
-            @OneOf({"read", "operate", "monitor", "publish"}) @Default("read")
+            @OneOf({"read", "operate", "monitor", "support", "publish"}) @Default("read")
             String role,
 
             @Default("[]") List<String> topics,
             @OmitIfNull @Nullable Instant createdAt,
+            @OmitIfNull @Nullable Instant expiresAt,
 
             @Doc("the hexadecimal SHA-256 digest of the secret")
             String sha256) {}

@@ -7,6 +7,7 @@ import io.covey.api.binding.Doc;
 import io.covey.api.binding.Endpoint;
 import io.covey.api.binding.OmitIfNull;
 import io.covey.api.binding.OneOf;
+import io.covey.api.binding.Range;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -57,26 +58,41 @@ public final class TokensApi {
     public record Token(
             String name,
 
-            @OneOf({"read", "operate", "monitor", "publish"})
+            @OneOf({"read", "operate", "monitor", "support", "publish"})
             String role,
 
             @Doc("the Topic Filters of the role publish") @OmitIfNull @Nullable
             List<String> topics,
 
-            Instant createdAt) {}
+            Instant createdAt,
+
+            @Doc("absent if the token never expires. An expired token is listed until it is deleted")
+            @OmitIfNull
+            @Nullable
+            Instant expiresAt,
+
+            @Doc("when any node last accepted the token, to within a minute; absent if none has") @OmitIfNull @Nullable
+            Instant lastUsedAt) {}
 
     /** The request of {@link #CREATE}. */
     @Body
     public record TokenRequest(
             String name,
 
-            @Doc("monitor reads everything except payloads; publish only publishes")
-            @OneOf({"read", "operate", "monitor", "publish"})
+            @Doc(
+                    "monitor reads everything except payloads; support can also disconnect and ban clients; publish only publishes")
+            @OneOf({"read", "operate", "monitor", "support", "publish"})
             @Default("read")
             String role,
 
             @Doc("the Topic Filters to which the role publish may publish") @OmitIfNull @Nullable
-            List<String> topics) {}
+            List<String> topics,
+
+            @Doc("the lifetime; the token never expires if this is omitted")
+            @Range(min = 1, max = BansApi.SECONDS_MAX)
+            @OmitIfNull
+            @Nullable
+            Long expiresInSeconds) {}
 
     /** The response of {@link #CREATE}. */
     public record TokenCreated(

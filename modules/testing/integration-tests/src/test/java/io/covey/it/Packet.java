@@ -31,7 +31,7 @@ public record Packet(
     public static final int SUBACK = 9;
     static final int UNSUBACK = 11;
     public static final int PINGRESP = 13;
-    static final int DISCONNECT = 14;
+    public static final int DISCONNECT = 14;
     static final int AUTH = 15;
 
     private static final List<String> NAMES = List.of(

@@ -76,6 +76,9 @@ public final class FormatVersion {
     /** A purge of one tenant's dead letters leaves the others in place, instead of moving them to the end. */
     public static final int ORDERED_PURGES = 15;
 
+    /** A stored token can expire, or have the support role. Earlier nodes would ignore the first, and fail on the second. */
+    public static final int SUPPORT_TOKENS = 15;
+
     /** Queued messages can be recalled, which splits runs on disk. */
     public static final int RECALLS = 15;
 

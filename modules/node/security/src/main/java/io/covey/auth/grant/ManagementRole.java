@@ -10,6 +10,9 @@ public enum ManagementRole {
     PUBLISH,
     /** Reads everything except payloads. */
     MONITOR,
+
+    /** Reads like {@link #MONITOR}, and also disconnects and bans clients. It deletes no data. */
+    SUPPORT,
     /** Reads everything except secrets and backups. */
     READ,
     /** Does everything. */

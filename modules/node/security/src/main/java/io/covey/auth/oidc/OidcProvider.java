@@ -242,7 +242,8 @@ public final class OidcProvider implements AutoCloseable {
                     name + " has no role: the token's claim " + roleClaim + " is "
                             + (values.isEmpty()
                                     ? "missing or empty; " + remedyForMissing(claims, roleClaim)
-                                    : values + "; list one of its values in management.oidc.operate, read or monitor"));
+                                    : values
+                                            + "; list one of its values in management.oidc.operate, read, support or monitor"));
         }
         return new OidcUser(name, role, expiresAtMillis);
     }

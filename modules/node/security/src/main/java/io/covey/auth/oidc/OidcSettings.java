@@ -33,6 +33,7 @@ public final class OidcSettings {
     /** The most powerful role first. */
     private static final List<Map.Entry<ManagementRole, Key<List<String>>>> ROLES = List.of(
             Map.entry(ManagementRole.OPERATE, OidcKeys.OPERATE),
+            Map.entry(ManagementRole.SUPPORT, OidcKeys.SUPPORT),
             Map.entry(ManagementRole.READ, OidcKeys.READ),
             Map.entry(ManagementRole.MONITOR, OidcKeys.MONITOR));
 
@@ -58,7 +59,7 @@ public final class OidcSettings {
         if (ROLES.stream().allMatch(role -> configuration.get(role.getValue()).isEmpty())) {
             require(
                     OidcKeys.OPERATE,
-                    "at least one value of the role claim here, or in management.oidc.read or monitor");
+                    "at least one value of the role claim here, or in management.oidc.read, support or monitor");
         }
         if (configuration.get(ManagementKeys.TRUST_LOCAL).equals("true")) {
             throw configuration.notAllowed(
@@ -122,7 +123,11 @@ public final class OidcSettings {
                         OidcKeys.ROLE_CLAIM,
                         OidcKeys.OPERATE,
                         OidcKeys.READ,
-                        OidcKeys.MONITOR)
+                        OidcKeys.MONITOR,
+                        OidcKeys.SUPPORT)
+                // Without the support role, sessions stay valid on the nodes of release 0.5.
+                .filter(key -> !key.equals(OidcKeys.SUPPORT)
+                        || !configuration.get(OidcKeys.SUPPORT).isEmpty())
                 .map(configuration::text)
                 .collect(Collectors.joining("\n"));
     }

@@ -65,8 +65,9 @@ public final class ApiTokenFile {
         List<String> parts = List.of(BLANKS.split(line));
         ManagementRole role = ManagementRole.named(parts.get(0)).orElse(null);
         if (role == null || parts.size() < 2 || (parts.size() > 2 && role != ManagementRole.PUBLISH)) {
-            throw new UnusableFileException(place
-                    + "not of the form 'read TOKEN' or 'operate TOKEN', 'monitor TOKEN' or 'publish TOKEN FILTER...'");
+            throw new UnusableFileException(
+                    place
+                            + "not of the form 'read TOKEN' or 'operate TOKEN', 'monitor TOKEN', 'support TOKEN' or 'publish TOKEN FILTER...'");
         }
         try {
             return new Token(sha256(parts.get(1), place), new Grant(role, parts.subList(2, parts.size())));

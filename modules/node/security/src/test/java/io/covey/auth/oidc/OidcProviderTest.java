@@ -96,6 +96,7 @@ class OidcProviderTest {
                 "operate=ops",
                 "read=staff",
                 "monitor=support",
+                "support=helpdesk",
                 "token-file=" + token));
         keys.addAll(List.of(changed));
         keys.replaceAll(each -> each.startsWith("management.") ? each : "management.oidc." + each);
@@ -130,6 +131,7 @@ class OidcProviderTest {
             groups | {} | u1 OPERATE
             groups | {'groups':['support','staff'],'email':'a@example.org'} | a@example.org READ
             groups | {'groups':'support','aud':['other','covey']} | u1 MONITOR
+            groups | {'groups':['staff','helpdesk']} | u1 SUPPORT
             realm_access.roles | {'realm_access':{'roles':['staff']}} | u1 READ
             kubernetes.io.namespace | {'kubernetes.io':{'namespace':'staff'}} | u1 READ
             https://a.example/roles | {'https://a.example/roles':{'staff':{}}} | u1 READ

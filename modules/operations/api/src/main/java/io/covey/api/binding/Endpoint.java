@@ -41,6 +41,7 @@ public record Endpoint<Q, R>(
             String summary,
             String description,
             boolean requiresOperateRole,
+            boolean allowsSupportRole,
             boolean returnsEntityTag,
             Map<Integer, String> responses,
             Map<String, String> streams) {}
@@ -164,6 +165,7 @@ public record Endpoint<Q, R>(
         private final Map<String, String> streams = new HashMap<>();
         private int status = 200;
         private boolean requiresOperateRole;
+        private boolean allowsSupportRole;
         private boolean returnsEntityTag;
         private boolean allowsSlashes;
 
@@ -191,6 +193,12 @@ public record Endpoint<Q, R>(
         /** Documents that the handler of this GET route rejects the read role. */
         public Builder requiresOperateRole() {
             requiresOperateRole = true;
+            return this;
+        }
+
+        /** Lets the support role make this change. The handler must reject every variant that deletes data. */
+        public Builder allowsSupportRole() {
+            allowsSupportRole = true;
             return this;
         }
 
@@ -228,6 +236,7 @@ public record Endpoint<Q, R>(
                     summary,
                     description,
                     requiresOperateRole,
+                    allowsSupportRole,
                     returnsEntityTag,
                     Map.copyOf(responses),
                     Map.copyOf(streams));

@@ -6,14 +6,14 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a response field that contains or may quote the content of a message. For the role monitor, a string is
+ * Marks a response field that contains or may quote the content of a message. For the roles monitor and support, a string is
  * replaced, and any other field is omitted.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.RECORD_COMPONENT, ElementType.METHOD})
 public @interface PayloadData {
     /** Replaces an error text, which must still show that there is an error. */
-    String HIDDEN = "[hidden from the monitor role]";
+    String HIDDEN = "[hidden from your role]";
 
     /** Returns what replaces a string that is not empty. */
     String value() default "";

@@ -21,7 +21,7 @@ public final class OpenApiGenerator {
             + " Authenticate with a user name and password (Basic) or a token (Bearer). Requests from the node's own"
             + " host need no credentials while the node has no authentication and no ACL. The read role allows only GET"
             + " requests, which can return message payloads; a backup needs the operate role. The monitor role"
-            + " gets the same responses without payloads, and the publish role can only publish. The token may be one of"
+            + " gets the same responses without payloads, the support role can also disconnect and ban clients, and the publish role can only publish. The token may be one of"
             + " the OpenID Connect provider in management.oidc.issuer.";
 
     /** The errors that every route can return. */
@@ -93,6 +93,8 @@ public final class OpenApiGenerator {
         }
         if (text.requiresOperateRole()) {
             operation.put("x-role", "operate");
+        } else if (text.allowsSupportRole()) {
+            operation.put("x-role", "support");
         }
         operation.putArray("tags").add(tag);
         for (ApiField field : endpoint.parameters()) {

@@ -8,8 +8,11 @@ import io.covey.api.TokensApi.TokenPath;
 import io.covey.api.TokensApi.TokenRequest;
 import io.covey.cli.rest.ApiResponse;
 import io.covey.cli.terminal.Table;
+import io.covey.cli.terminal.TimeArgument;
 import io.covey.config.ConfigurationException;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -45,6 +48,18 @@ public final class TokensCommand extends AdminCommand {
     boolean monitors;
 
     @Option(
+            names = "--support",
+            description = "with create: like --monitor, and allow disconnecting and banning clients")
+    boolean supports;
+
+    @Option(
+            names = "--expires",
+            paramLabel = "TIME",
+            description = "with create: the lifetime, such as 12h or 90d (default: unlimited)")
+    @Nullable
+    String lifetime;
+
+    @Option(
             names = "--publish",
             paramLabel = "FILTER",
             description = "with create: allow nothing but publishing to this Topic Filter; repeat it for several")
@@ -57,6 +72,9 @@ public final class TokensCommand extends AdminCommand {
         if (!role.equals("read") && action != Action.CREATE) {
             throw new ConfigurationException("--" + role + " requires the action create");
         }
+        if (lifetime != null && action != Action.CREATE) {
+            throw new ConfigurationException("--expires requires the action create");
+        }
         if (action == Action.LIST) {
             ApiResponse<TokenList> tokens = client().send(TokensApi.LIST);
             print(
@@ -65,24 +83,44 @@ public final class TokensCommand extends AdminCommand {
                             .column("NAME", Token::name)
                             .column("ROLE", Token::role)
                             .column("TOPICS", Token::topics)
-                            .column("CREATED AT", Token::createdAt));
+                            .column("CREATED AT", Token::createdAt)
+                            .column("EXPIRES AT", TokensCommand::expiry)
+                            .column("LAST USED AT", Token::lastUsedAt));
             return 0;
         }
         String token = required(name, "the name of a token");
         if (action == Action.DELETE) {
             return report(client().send(TokensApi.REVOKE, new TokenPath(token)), "deleted the token " + token);
         }
-        ApiResponse<TokenCreated> response = client().send(TokensApi.CREATE, new TokenRequest(token, role, topics));
+        ApiResponse<TokenCreated> response =
+                client().send(TokensApi.CREATE, new TokenRequest(token, role, topics, lifetimeSeconds()));
         return report(response, response.value().status(), response.value().token());
     }
 
+    private static @Nullable Object expiry(Token token) {
+        Instant at = token.expiresAt();
+        return at == null || at.isAfter(Instant.now()) ? at : "expired";
+    }
+
+    private @Nullable Long lifetimeSeconds() {
+        Long seconds = lifetime == null ? null : TimeArgument.seconds("--expires", lifetime);
+        if (seconds != null && seconds == 0) {
+            throw new ConfigurationException("--expires: '" + lifetime + "' is not allowed; expected at least 1s");
+        }
+        return seconds;
+    }
+
     private String role() {
-        if ((operates && monitors) || (topics != null && (operates || monitors))) {
-            throw new ConfigurationException("--operate, --monitor and --publish cannot be combined");
+        List<String> given = Map.of(
+                        "operate", operates, "monitor", monitors, "support", supports, "publish", topics != null)
+                .entrySet()
+                .stream()
+                .filter(Map.Entry::getValue)
+                .map(Map.Entry::getKey)
+                .toList();
+        if (given.size() > 1) {
+            throw new ConfigurationException("--operate, --monitor, --support and --publish cannot be combined");
         }
-        if (operates || monitors) {
-            return operates ? "operate" : "monitor";
-        }
-        return topics == null ? "read" : "publish";
+        return given.isEmpty() ? "read" : given.getFirst();
     }
 }

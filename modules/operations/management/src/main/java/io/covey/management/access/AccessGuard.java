@@ -6,6 +6,7 @@ import static io.covey.management.access.Denials.UNAVAILABLE;
 
 import io.covey.api.ClusterApi;
 import io.covey.api.MessagesApi;
+import io.covey.api.RestApi;
 import io.covey.api.TokensApi;
 import io.covey.auth.grant.Grant;
 import io.covey.auth.grant.ManagementRole;
@@ -30,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,12 +61,24 @@ public final class AccessGuard {
             MessagesApi.PUBLISH_AND_WAIT.toString(),
             ClusterApi.ME.toString());
 
-    /** The requests other than reads that the roles read and monitor may send. */
+    /** The requests other than reads that the roles read, monitor and support may send. */
     private static final Set<String> SIGN_IN_REQUESTS =
             Set.of(TokensApi.CREATE_LINK.toString(), "POST " + DashboardSessions.TOKEN_PATH);
 
     /** The static files. A browser loads them without the key of its cookie, and they are the same for everybody. */
     private static final Pattern STATIC_FILES = Pattern.compile("/|/(ui|manual)/.*");
+
+    /** The error for a change that the support role must not make. */
+    public static final String SUPPORT_LIMITS =
+            "the support role can only disconnect and ban clients; this change requires the operate role";
+
+    /** Loaded at its first use, because reflection over all routes would delay the start. */
+    private static final class SupportRoutes {
+        static final Pattern REQUESTS = Pattern.compile(RestApi.endpoints().stream()
+                .filter(endpoint -> endpoint.documentation().allowsSupportRole())
+                .map(endpoint -> endpoint.method() + " " + endpoint.pathPattern())
+                .collect(Collectors.joining("|")));
+    }
 
     private final ManagementAccess access;
     private final Denials denials;
@@ -330,7 +344,7 @@ public final class AccessGuard {
     private void authorize(RoutingContext context, String user, Grant grant) {
         context.put(USER, user).put(GRANT, grant);
         String request = context.request().method() + " " + context.normalizedPath();
-        if (grant.role() == ManagementRole.MONITOR) {
+        if (grant.role() == ManagementRole.MONITOR || grant.role() == ManagementRole.SUPPORT) {
             Responses.hidePayloads(context);
         }
         if (grant.role() == ManagementRole.PUBLISH && !PUBLISHER_REQUESTS.contains(request)) {
@@ -338,8 +352,12 @@ public final class AccessGuard {
         } else if (grant.role() == ManagementRole.PUBLISH
                 || mayOperate(context)
                 || ApiRouter.isRead(context.request())
-                || SIGN_IN_REQUESTS.contains(request)) {
+                || SIGN_IN_REQUESTS.contains(request)
+                || (grant.role() == ManagementRole.SUPPORT
+                        && SupportRoutes.REQUESTS.matcher(request).matches())) {
             context.next();
+        } else if (grant.role() == ManagementRole.SUPPORT) {
+            denials.refuse(context, FORBIDDEN, Reason.ROLE, SUPPORT_LIMITS);
         } else {
             denials.refuse(
                     context,
@@ -389,7 +407,10 @@ public final class AccessGuard {
                     Reason.BUSY,
                     "too many password checks are in progress; try again in a second");
         } else if (given.user() == null) {
-            context.vertx().setTimer(WRONG_TOKEN_MILLIS, late -> refuseWrong(context, "wrong token"));
+            context.vertx()
+                    .setTimer(
+                            WRONG_TOKEN_MILLIS,
+                            late -> refuseWrong(context, access.operators().describeRejection(given.secret())));
         } else {
             failures.failed(who, nowMillis());
             refuseWrong(context, "wrong user name or password");

@@ -55,6 +55,11 @@ public interface ManagementAuthenticator {
         return "a token";
     }
 
+    /** Returns why {@link #authenticate} has rejected a token. */
+    default String describeRejection(byte[] token) {
+        return "wrong token";
+    }
+
     /**
      * Verifies credentials. Must not block; the callback may run on any thread.
      *

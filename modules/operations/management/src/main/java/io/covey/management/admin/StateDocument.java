@@ -67,7 +67,7 @@ final class StateDocument {
             throw new ApiException("this node's heap is too small to export all users in one response" + USE_PAGES);
         }
         List<ExportedToken> tokens = state.tokens().byDigest().entrySet().stream()
-                .map(token -> new ExportedToken(TokenRoutes.view(token.getValue()), token.getKey()))
+                .map(token -> new ExportedToken(TokenRoutes.view(token.getValue(), null), token.getKey()))
                 .sorted(Comparator.comparing(exported -> exported.token().name()))
                 .toList();
         return new ExportedState(
@@ -124,7 +124,9 @@ final class StateDocument {
         document.bans().forEach(ban -> addBan(records, ban, caller));
         for (ImportedToken token : document.tokens()) {
             Instant createdAt = Objects.requireNonNullElse(token.createdAt(), Instant.now());
-            records.addToken(TokenRoutes.stored(token.name(), token.role(), token.topics(), createdAt), token.sha256());
+            records.addToken(
+                    TokenRoutes.stored(token.name(), token.role(), token.topics(), createdAt, token.expiresAt()),
+                    token.sha256());
         }
         return new Parsed(new TreeMap<>(document.settings()), records);
     }

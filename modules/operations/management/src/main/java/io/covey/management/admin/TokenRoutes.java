@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** The routes that list, create and revoke named API tokens. */
 public final class TokenRoutes implements Routes {
@@ -41,16 +42,20 @@ public final class TokenRoutes implements Routes {
     }
 
     private TokenList list() {
-        return new TokenList(tokens.list().stream().map(TokenRoutes::view).toList());
+        return new TokenList(tokens.list().stream()
+                .map(token -> view(token, tokens.lastUse(token)))
+                .toList());
     }
 
-    static Token view(ApiTokens.Token token) {
+    static Token view(ApiTokens.Token token, @Nullable Instant lastUsedAt) {
         List<String> topics = token.grant().topics();
         return new Token(
                 token.name(),
                 token.grant().role().label(),
                 topics.isEmpty() ? null : topics,
-                Instant.parse(token.createdAt()));
+                Instant.parse(token.createdAt()),
+                token.expiresAt(),
+                lastUsedAt);
     }
 
     private static String roleOf(ApiTokens.Token token) {
@@ -60,20 +65,28 @@ public final class TokenRoutes implements Routes {
     }
 
     /** Returns a token in the form in which it is stored. */
-    static ApiTokens.Token stored(String name, String role, List<String> topics, Instant createdAt) {
+    static ApiTokens.Token stored(
+            String name, String role, List<String> topics, Instant createdAt, @Nullable Instant expiresAt) {
         try {
             return new ApiTokens.Token(
                     name,
                     new Grant(ManagementRole.named(role).orElseThrow(), topics),
-                    createdAt.truncatedTo(ChronoUnit.SECONDS).toString());
+                    createdAt.truncatedTo(ChronoUnit.SECONDS).toString(),
+                    expiresAt);
         } catch (IllegalArgumentException invalid) {
             throw new ApiException("the token '" + name + "': " + invalid.getMessage());
         }
     }
 
     private void create(TokenRequest request, Reply<TokenCreated> reply) {
+        Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+        Long lifetime = request.expiresInSeconds();
         ApiTokens.Token token = stored(
-                request.name(), request.role(), Objects.requireNonNullElse(request.topics(), List.of()), Instant.now());
+                request.name(),
+                request.role(),
+                Objects.requireNonNullElse(request.topics(), List.of()),
+                now,
+                lifetime == null ? null : now.plusSeconds(lifetime));
         String name = token.name();
         requests.change(
                 reply,
@@ -83,11 +96,12 @@ public final class TokenRoutes implements Routes {
                                 AdminRequests.CONFLICT, "the token '" + name + "' exists; delete it first");
                     }
                     String secret = tokens.create(token);
-                    notes.setWhat("creates the token " + name);
+                    notes.setWhat("creates the token " + name
+                            + (lifetime == null ? "" : ", which expires at " + token.expiresAt()));
                     notes.addValue(ROLE, null, roleOf(token));
                     return secret;
                 },
-                (secret, status) -> new TokenCreated(view(token), secret, status));
+                (secret, status) -> new TokenCreated(view(token, null), secret, status));
     }
 
     private void revoke(TokenPath path, Reply<ChangeStatus> reply) {

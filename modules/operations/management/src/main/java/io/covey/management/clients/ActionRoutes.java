@@ -1,5 +1,6 @@
 package io.covey.management.clients;
 
+import io.covey.api.ClientsApi.ActionRequest;
 import io.covey.api.ClientsApi.ActionResult;
 import io.covey.api.ClientsApi.BulkAction;
 import io.covey.api.ClientsApi.ClientSummary;
@@ -10,6 +11,7 @@ import io.covey.api.confirm.Effect;
 import io.covey.broker.operator.SessionReport;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionFilter;
+import io.covey.management.access.AccessGuard;
 import io.covey.management.clients.ClientActions.Target;
 import io.covey.management.confirm.Page;
 import io.covey.management.confirm.Removal;
@@ -24,6 +26,7 @@ import io.covey.routing.Subscription;
 import io.covey.rpc.QueryDeadline;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -67,6 +70,15 @@ final class ActionRoutes {
                         : new String[] {Effect.CLIENTS});
     }
 
+    /** Parses an action. The support role reaches these routes, but may only disconnect. */
+    private static ClientAction authorized(ActionRequest request, Reply<?> reply) {
+        ClientAction action = ClientAction.of(request);
+        if (action.kind() != ClientAction.Kind.DISCONNECT && !AccessGuard.mayOperate(reply.context())) {
+            throw new ApiException(HttpURLConnection.HTTP_FORBIDDEN, AccessGuard.SUPPORT_LIMITS);
+        }
+        return action;
+    }
+
     private static void allowNewMessages(Removal removal, ClientAction action, boolean allowed) {
         if (allowed && !action.takesMessages() && !action.mayEndMemberships()) {
             throw new ApiException(
@@ -76,7 +88,7 @@ final class ActionRoutes {
     }
 
     void actOnOne(SingleAction request, Reply<ActionResult> reply) {
-        ClientAction action = ClientAction.of(request.action());
+        ClientAction action = authorized(request.action(), reply);
         String clientId = request.clientId();
         Removal removal = removal(reply, request.confirmation(), action, List.of("client", clientId), clientId);
         allowNewMessages(removal, action, request.withNewMessages());
@@ -131,7 +143,7 @@ final class ActionRoutes {
         if (!ClientFilter.isGiven(request.selector())) {
             throw new ApiException("a filter parameter is required; clientId=* selects all clients");
         }
-        ClientAction action = ClientAction.of(request.action());
+        ClientAction action = authorized(request.action(), reply);
         ClientFilter filter = ClientFilter.of(request.selector());
         String start = Objects.requireNonNullElse(request.after(), "");
         String given = Objects.requireNonNullElse(request.selector().clientId(), "");

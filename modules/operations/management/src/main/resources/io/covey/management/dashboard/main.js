@@ -145,7 +145,8 @@ function Frame() {
       ${me.failure && !me.answer && html`<${Failure} failure=${me.failure} again=${me.reload} />`}
       ${me.failure?.status === 0 && me.answer && html`<${Notice} kind="bad" live className="stale" title=${t('frame.disconnected', {node: me.answer.node})} />`}
       ${me.answer && html`<${TenantsEnabled.Provider} value=${hasTenants}>
-        <${Page} key=${shown[0] + (at.parameters.id ?? '')} me=${me.answer} mayChange=${me.answer.role === 'operate'} ...${at} /><//>`}
+        <${Page} key=${shown[0] + (at.parameters.id ?? '')} me=${me.answer} mayChange=${me.answer.role === 'operate'}
+          mayKick=${['operate', 'support'].includes(me.answer.role)} ...${at} /><//>`}
     </main>`;
 }
 

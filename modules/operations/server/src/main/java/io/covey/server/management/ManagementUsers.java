@@ -17,7 +17,8 @@ import io.covey.protocol.packet.Connect;
 import io.covey.server.settings.LocalToken;
 import io.covey.server.settings.ManagementSettings;
 import java.nio.file.Path;
-import java.util.Set;
+import java.time.Instant;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,8 +35,7 @@ final class ManagementUsers implements ManagementAuthenticator {
     private static final int WAITING_MAX = 16;
 
     private final @Nullable AuthenticatorChain users;
-    private final Set<String> operators;
-    private final Set<String> monitors;
+    private final Map<String, ManagementRole> roles;
     private final @Nullable WatchedFile<ApiTokenFile> tokens;
     private final LocalToken localToken;
     private final ApiTokens storedTokens;
@@ -52,8 +52,7 @@ final class ManagementUsers implements ManagementAuthenticator {
         this.storedTokens = storedTokens;
         this.localToken = localToken;
         this.users = users;
-        this.operators = settings.operators();
-        this.monitors = settings.monitors();
+        this.roles = settings.roles();
         this.tokens = tokens;
     }
 
@@ -115,10 +114,7 @@ final class ManagementUsers implements ManagementAuthenticator {
 
     private Result ofUser(String user, ReasonCode reason) {
         if (reason == ReasonCode.SUCCESS) {
-            if (operators.contains(user)) {
-                return Result.OPERATE;
-            }
-            return monitors.contains(user) ? Result.of(Grant.of(ManagementRole.MONITOR)) : Result.READ;
+            return Result.of(Grant.of(roles.getOrDefault(user, ManagementRole.READ)));
         }
         return reason == ReasonCode.SERVER_BUSY ? Result.BUSY : Result.WRONG;
     }
@@ -129,10 +125,18 @@ final class ManagementUsers implements ManagementAuthenticator {
         return stored == null ? ManagementAuthenticator.super.describeToken(token) : "the token " + stored.name();
     }
 
+    @Override
+    public String describeRejection(byte[] token) {
+        ApiTokens.Token stored = storedTokens.find(token);
+        return stored == null || stored.expiresAt() == null
+                ? ManagementAuthenticator.super.describeRejection(token)
+                : "the token " + stored.name() + " expired at " + stored.expiresAt() + "; create a new one";
+    }
+
     private Result ofToken(byte[] token) {
         ApiTokens.Token stored = storedTokens.find(token);
         if (stored != null) {
-            return Result.of(stored.grant());
+            return Result.of(storedTokens.use(stored, Instant.now()) ? stored.grant() : null);
         }
         return Result.of(tokens == null ? null : tokens.content().grantOf(token));
     }

@@ -1,5 +1,6 @@
 package io.covey.server.settings;
 
+import io.covey.auth.grant.ManagementRole;
 import io.covey.auth.oidc.OidcProvider;
 import io.covey.auth.oidc.OidcSettings;
 import io.covey.auth.password.ApiTokenFile;
@@ -17,9 +18,11 @@ import io.covey.tls.ServerCertificate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +30,7 @@ import org.jspecify.annotations.Nullable;
  * The authentication and TLS settings of the management port.
  *
  * @param usersFile the password file, or null
- * @param operators the users with write access
- * @param monitors the users who see no payloads
+ * @param roles the roles of the users who do not have the read role
  * @param oidc the OpenID Connect provider, or null
  * @param tokensFile the API token file, or null
  * @param metricsOpen whether the metrics can be read without credentials
@@ -38,8 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ManagementSettings(
         @Nullable Path usersFile,
-        Set<String> operators,
-        Set<String> monitors,
+        Map<String, ManagementRole> roles,
         @Nullable OidcSettings oidc,
         @Nullable Path tokensFile,
         boolean metricsOpen,
@@ -48,30 +49,44 @@ public record ManagementSettings(
         @Nullable ServerCertificate certificate) {
     private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
 
+    private static final List<Map.Entry<Key<List<String>>, ManagementRole>> ROLE_KEYS = List.of(
+            Map.entry(ManagementKeys.OPERATORS, ManagementRole.OPERATE),
+            Map.entry(ManagementKeys.MONITORS, ManagementRole.MONITOR),
+            Map.entry(ManagementKeys.SUPPORT, ManagementRole.SUPPORT));
+
     static ManagementSettings of(Configuration configuration) {
         String users = configuration.get(ManagementKeys.USERS_FILE);
         String tokens = configuration.get(ManagementKeys.TOKENS_FILE);
-        Set<String> monitors = users(configuration, ManagementKeys.MONITORS);
-        if (configuration.get(ManagementKeys.OPERATORS).stream().anyMatch(monitors::contains)) {
-            throw configuration.notAllowed(
-                    ManagementKeys.MONITORS,
-                    configuration.text(ManagementKeys.MONITORS),
-                    "users who are not in management.operators");
-        }
+        Map<String, ManagementRole> roles = roles(configuration);
         OidcSettings oidc = OidcSettings.of(configuration);
         boolean metricsOpen = configuration.get(ManagementKeys.METRICS_OPEN);
         Set<String> hosts = new HashSet<>(hostName());
         configuration.get(ManagementKeys.ALLOWED_HOSTS).forEach(host -> hosts.add(host.toLowerCase(Locale.ROOT)));
         return new ManagementSettings(
                 users.isEmpty() ? null : Path.of(users),
-                users(configuration, ManagementKeys.OPERATORS),
-                monitors,
+                roles,
                 oidc,
                 tokens.isEmpty() ? null : Path.of(tokens),
                 metricsOpen,
                 oidc == null ? localTrust(configuration) : LocalTrust.UNTRUSTED,
                 hosts,
                 ManagementEndpoint.certificate(configuration));
+    }
+
+    private static Map<String, ManagementRole> roles(Configuration configuration) {
+        Map<String, ManagementRole> roles = new HashMap<>();
+        Map<String, Key<List<String>>> listedIn = new HashMap<>();
+        for (Map.Entry<Key<List<String>>, ManagementRole> role : ROLE_KEYS) {
+            Key<List<String>> key = role.getKey();
+            for (String user : users(configuration, key)) {
+                Key<List<String>> other = listedIn.put(user, key);
+                if (other != null) {
+                    throw configuration.notAllowed(key, configuration.text(key), "users who are not in " + other);
+                }
+                roles.put(user, role.getValue());
+            }
+        }
+        return Map.copyOf(roles);
     }
 
     private static Set<String> users(Configuration configuration, Key<List<String>> key) {
@@ -144,7 +159,8 @@ public record ManagementSettings(
         try {
             if (usersFile != null) {
                 PasswordFile users = PasswordFile.read(usersFile);
-                for (Key<List<String>> key : List.of(ManagementKeys.OPERATORS, ManagementKeys.MONITORS)) {
+                for (Key<List<String>> key :
+                        ROLE_KEYS.stream().map(Map.Entry::getKey).toList()) {
                     for (String user : configuration.get(key)) {
                         if (!users.has(user)) {
                             throw new ConfigurationException(key + ": '" + user + "' (from " + configuration.source(key)

@@ -53,7 +53,7 @@ final class RoleHolder {
     /** Writes a file with a token for each role, and returns the setting that loads it. */
     static String tokensFile(Path directory) throws IOException {
         List<String> lines = new ArrayList<>(List.of("publish " + tokenOf("publish") + " own/#"));
-        List.of("operate", "read", "monitor").forEach(role -> lines.add(role + " " + tokenOf(role)));
+        List.of("operate", "read", "monitor", "support").forEach(role -> lines.add(role + " " + tokenOf(role)));
         return "management.tokens-file=" + Files.write(directory.resolve("tokens"), lines);
     }
 

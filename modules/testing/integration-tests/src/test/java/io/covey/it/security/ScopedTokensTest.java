@@ -2,8 +2,11 @@ package io.covey.it.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.api.ClientsApi.ActionRequest;
 import io.covey.api.RestApi;
+import io.covey.api.binding.ApiField;
 import io.covey.api.binding.Endpoint;
+import io.covey.api.binding.OneOf;
 import io.covey.it.BesideOthers;
 import io.covey.it.ConnectBytes;
 import io.covey.it.Mqtt;
@@ -19,7 +22,9 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -27,12 +32,21 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tokens that only publish, and tokens that see no payloads. */
+/** Tokens that only publish, see no payloads, serve support staff, or expire. */
 @Timeout(120)
 @BesideOthers
 class ScopedTokensTest {
     private static final String MARKER = "confidential";
     private static final HttpClient HTTP = HttpClient.newHttpClient();
+    private static final Map<String, String> ARGUMENTS = Map.of(
+            "subscribe",
+            ", 'filter': 'a'",
+            "unsubscribe",
+            ", 'filter': 'kicked'",
+            "move",
+            ", 'to': 'other'",
+            "bind",
+            ", 'to': 'other'");
 
     private static NodeProcess node;
     private static String publisher;
@@ -144,9 +158,10 @@ class ScopedTokensTest {
     }
 
     @Test
-    void theMonitorRoleSeesNoPayloadWhereTheReadRoleDoes() throws Exception {
+    void theMonitorAndSupportRolesSeeNoPayloadWhereTheReadRoleDoes() throws Exception {
         String reader = token("{'name': 'reader'}");
-        String monitor = token("{'name': 'support', 'role': 'monitor'}");
+        List<String> restricted = List.of(
+                token("{'name': 'monitor', 'role': 'monitor'}"), token("{'name': 'support', 'role': 'support'}"));
         subscriber("offline", "plant/#").disconnect();
         node.get("/api/v1/topics");
         for (String topic : List.of("plant/1", "commands/checked")) {
@@ -172,14 +187,99 @@ class ScopedTokensTest {
                     path,
                     () -> assertThat(send(reader, "GET", "/api/v1/" + path, "").body())
                             .contains(MARKER));
-            HttpResponse<String> hidden = send(monitor, "GET", "/api/v1/" + path, "");
-            assertThat(hidden.statusCode()).as(path).isEqualTo(200);
-            assertThat(hidden.body()).as(path).doesNotContain(MARKER);
+            for (String token : restricted) {
+                HttpResponse<String> hidden = send(token, "GET", "/api/v1/" + path, "");
+                assertThat(hidden.statusCode()).as(path).isEqualTo(200);
+                assertThat(hidden.body()).as(path).doesNotContain(MARKER);
+            }
         }
         for (String path : List.of("subscribe?filter=%23&seconds=1", "backup", "export")) {
-            assertThat(send(monitor, "GET", "/api/v1/" + path, "").statusCode())
-                    .as(path)
-                    .isEqualTo(403);
+            for (String token : restricted) {
+                assertThat(send(token, "GET", "/api/v1/" + path, "").statusCode())
+                        .as(path)
+                        .isEqualTo(403);
+            }
         }
+    }
+
+    @Test
+    void theSupportRoleDisconnectsAndBansButChangesNothingElse() throws Exception {
+        String support = token("{'name': 'helpdesk', 'role': 'support'}");
+        List<String> passed = new ArrayList<>();
+        for (Endpoint<?, ?> route : RestApi.endpoints()) {
+            if (!route.method().equals("GET")
+                    && send(support, route.method(), route.path().replaceAll("[{}]", ""), "")
+                                    .statusCode()
+                            != 403) {
+                passed.add(route.toString().replace("/api/v1", ""));
+            }
+        }
+        assertThat(passed)
+                .containsExactlyInAnyOrder(
+                        "POST /bans",
+                        "DELETE /bans",
+                        "POST /clients/actions",
+                        "POST /clients/{clientId}/actions",
+                        "POST /sign-in-links");
+
+        try (Wire device = subscriber("kicked", "kicked")) {
+            node.post("/api/v1/publish", "{\"topic\": \"kicked\", \"payload\": \"kept\", \"qos\": 1}");
+            device.next(Packet.PUBLISH);
+            String[] actions = ApiField.allOf(ActionRequest.class)
+                    .getFirst()
+                    .annotation(OneOf.class)
+                    .orElseThrow()
+                    .value();
+            for (String path : List.of("/api/v1/clients/kicked/actions", "/api/v1/clients/actions?clientId=kicked")) {
+                for (String action : actions) {
+                    String body = "{'action': '" + action + "'" + ARGUMENTS.getOrDefault(action, "") + "}";
+                    HttpResponse<String> response = send(support, "POST", path, body);
+                    assertThat(response.statusCode())
+                            .as("%s: %s", action, response.body())
+                            .isEqualTo(action.equals("disconnect") ? 200 : 403);
+                }
+            }
+            device.next(Packet.DISCONNECT);
+        }
+        assertThat(new JsonObject(node.get("/api/v1/clients/kicked")).getInteger("queueMessages"))
+                .isEqualTo(1);
+        assertThat(send(support, "POST", "/api/v1/bans", "{'type': 'client', 'value': 'kicked'}")
+                        .body())
+                .contains("the token helpdesk");
+        assertThat(send(support, "DELETE", "/api/v1/bans?type=client&value=kicked", "")
+                        .statusCode())
+                .isEqualTo(200);
+    }
+
+    @Test
+    void aTokenShowsItsLastUseAndEndsItsStreamsWhenItExpires() throws Exception {
+        String token = token("{'name': 'brief', 'expiresInSeconds': 3}");
+        assertThat(listed("brief").getString("lastUsedAt")).isNull();
+
+        assertThat(send(token, "GET", "/api/v1/subscribe?filter=nothing&seconds=60", "")
+                        .body())
+                .contains("have expired");
+
+        HttpResponse<String> late = send(token, "GET", "/api/v1/me", "");
+        assertThat(late.statusCode()).isEqualTo(401);
+        assertThat(late.body())
+                .contains("the token brief expired at " + listed("brief").getString("expiresAt"));
+        assertThat(listed("brief").getInstant("lastUsedAt"))
+                .isBefore(listed("brief").getInstant("expiresAt"));
+        JsonObject exported = new JsonObject(node.get("/api/v1/export"));
+        node.delete("/api/v1/tokens/brief");
+        node.post(
+                "/api/v1/import",
+                JsonObject.of("tokens", exported.getJsonArray("tokens")).encode());
+        assertThat(send(token, "GET", "/api/v1/me", "").body()).contains("expired at");
+    }
+
+    private static JsonObject listed(String name) {
+        return new JsonObject(node.get("/api/v1/tokens"))
+                .getJsonArray("tokens").stream()
+                        .map(JsonObject.class::cast)
+                        .filter(token -> token.getString("name").equals(name))
+                        .findAny()
+                        .orElseThrow();
     }
 }

@@ -287,6 +287,8 @@ class SecretMarkersTest {
         withPayloads.putAll(reader.runAllCommands(List.of("rejected", "denied", "plugin")));
         Map<String, String> withoutPayloads = monitor.requestAllRoutes(names, List.of("#"), this::publish);
         withoutPayloads.putAll(monitor.runAllCommands(List.of("rule", "numbers")));
+        withoutPayloads.putAll(
+                new RoleHolder(node, "support", directory).requestAllRoutes(names, List.of("#"), this::publish));
         withoutPayloads.put("the log", node.log());
 
         assertThat(leaks(withPayloads, PAYLOAD))

@@ -72,8 +72,8 @@ export function AddBan({clientId = '', kind, done}) {
   <//>`;
 }
 
-/** @param {{mayChange: boolean}} properties */
-export function Bans({mayChange}) {
+/** @param {{mayKick: boolean}} properties */
+export function Bans({mayKick}) {
   const found = useAnswer('bans', REFRESH_SECONDS);
   /** @type {[unknown, (ban: Ban) => unknown][]} */
   const columns = [
@@ -82,13 +82,13 @@ export function Bans({mayChange}) {
     [t('bans.until'), (ban) => ban.until ? clock(ban.until) : t('bans.permanent')],
     [t('bans.reason'), (ban) => ban.reason ? html`<${Said} text=${ban.reason} />` : '–'],
     [t('changes.who'), (ban) => html`<${Said} text=${caller(ban.by)} />`],
-    ['', (ban) => mayChange && html`<${Change} text=${t('bans.lift')} confirm=${t('bans.lift')} done=${found.reload}
+    ['', (ban) => mayKick && html`<${Change} text=${t('bans.lift')} confirm=${t('bans.lift')} done=${found.reload}
       send=${() => ask(withQuery('bans', {type: ban.type, value: ban.value}), {method: 'DELETE'})}><p><b><${Said} text=${ban.value} /></b></p><//>`],
   ];
   if (useTenantsEnabled() !== false) {
     columns.splice(2, 0, [t('tenants.tenant'), (ban) => TENANT_PREFIX.exec(ban.value)?.[1] ?? t('bans.allTenants')]);
   }
-  return html`<${Title} text=${t('bans.title')}><${ExportCsv} path="bans" list="bans" />${mayChange && html`<${AddBan} kind="main" done=${found.reload} />`}<//>
+  return html`<${Title} text=${t('bans.title')}><${ExportCsv} path="bans" list="bans" />${mayKick && html`<${AddBan} kind="main" done=${found.reload} />`}<//>
     <${Card}><${Answered} from=${found}>${(/** @type {{bans: Ban[]}} */ answer) => html`
       <${Table} label=${t('bans.title')} rows=${answer.bans} keyOf=${(/** @type {Ban} */ ban) => `${ban.type}/${ban.value}`}
         columns=${columns} empty=${t('bans.none')} />`}<//><//>`;

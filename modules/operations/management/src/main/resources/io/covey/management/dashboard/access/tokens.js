@@ -1,15 +1,17 @@
 // The named tokens of the REST API.
 import {html, useState} from '../common/page.js';
 import {ask, useAnswer} from '../common/api.js';
-import {t} from '../i18n/text.js';
-import {Answered, Card, Field, Said, Table, Time, Title} from '../common/parts.js';
+import {clock, t} from '../i18n/text.js';
+import {Answered, Badge, Card, Field, Said, Table, Time, Title} from '../common/parts.js';
 import {ExportCsv} from '../common/csv.js';
+import {Duration} from '../common/controls.js';
 import {Change, linesOf, write} from '../common/change.js';
 
-/** @typedef {{name: string, role: string, topics?: string[], createdAt: string}} Token */
+/** @typedef {{name: string, role: string, topics?: string[], createdAt: string, expiresAt?: string, lastUsedAt?: string}} Token */
 
 /** @type {Record<string, unknown>} */
-export const ROLES = {read: t('frame.readOnly'), monitor: t('tokens.monitor'), operate: t('frame.readWrite'), publish: t('tokens.publish')};
+export const ROLES = {read: t('frame.readOnly'), monitor: t('tokens.monitor'), support: t('tokens.support'),
+  operate: t('frame.readWrite'), publish: t('tokens.publish')};
 
 function RoleFields() {
   const [role, setRole] = useState('read');
@@ -21,8 +23,16 @@ function RoleFields() {
 }
 
 /** @param {Record<string, string>} fields */
-function create({name, role, topics}) {
-  return write('POST', 'tokens', {name, role, topics: topics && linesOf(topics)});
+function create({name, role, topics, seconds}) {
+  return write('POST', 'tokens', {name, role, topics: topics && linesOf(topics), expiresInSeconds: seconds ? Number(seconds) : undefined});
+}
+
+/** @param {Token} token */
+function expiry({expiresAt}) {
+  if (!expiresAt) {
+    return t('tokens.never');
+  }
+  return html`${clock(expiresAt)} ${Date.parse(expiresAt) <= Date.now() && html`<${Badge} kind="warning">${t('tokens.expired')}<//>`}`;
 }
 
 /** @param {{mayChange: boolean}} properties */
@@ -34,6 +44,8 @@ export function Tokens({mayChange}) {
     [t('tokens.access'), (token) => html`${ROLES[token.role] ?? token.role}
       ${token.topics?.map((filter) => html`<div><code><${Said} text=${filter} /></code></div>`)}`],
     [t('tokens.created'), (token) => html`<${Time} at=${token.createdAt} />`],
+    [t('tokens.expires'), expiry],
+    [t('tokens.lastUsed'), (token) => token.lastUsedAt ? html`<${Time} at=${token.lastUsedAt} />` : '–'],
     ['', (token) => mayChange && html`<${Change} text=${t('common.delete')} confirm=${t('common.delete')} kind="small danger" done=${found.reload}
       send=${() => ask(`tokens/${encodeURIComponent(token.name)}`, {method: 'DELETE'})}><p><b>${token.name}</b></p><p>${t('tokens.deleteEffect')}</p><//>`],
   ];
@@ -42,6 +54,7 @@ export function Tokens({mayChange}) {
       outcome=${(/** @type {{token: string}} */ result) => html`<p>${t('tokens.shownOnce')}</p><pre>${result.token}</pre>`}>
       <${Field} label=${t('bridges.name')}><input name="name" required spellcheck=${false} /><//>
       <${RoleFields} />
+      <${Duration} label=${t('tokens.lifetime')} name="seconds" placeholder=${t('tokens.never')} />
     <//>`}<//>
     <${Card}><${Answered} from=${found}>${(/** @type {{tokens: Token[]}} */ answer) => html`
       <${Table} label=${t('tokens.title')} rows=${answer.tokens} keyOf=${(/** @type {Token} */ token) => token.name} columns=${columns} empty=${t('tokens.none')} />`}<//><//>`;

@@ -26,6 +26,11 @@ const ARGUMENTS = {
 
 const DANGEROUS = ['end', 'purge'];
 
+/** Returns the actions that a role may use. The support role can only disconnect. */
+export function permitted(names, mayChange) {
+  return names.filter((name) => mayChange || name === 'disconnect');
+}
+
 export function actionName(action) {
   return ACTIONS[action][0];
 }
@@ -79,10 +84,10 @@ export function Confirm({action, client, clients, selection = {}, given, close, 
  * Buttons for actions. `names` are those that make sense. The dialogue stays when its button goes, since an action may end
  * what made sense of it.
  */
-export function Actions({client, names = ['disconnect', 'subscribe', 'unsubscribe', 'move', 'purge', 'end'], ...more}) {
+export function Actions({client, mayChange = true, names = ['disconnect', 'subscribe', 'unsubscribe', 'move', 'purge', 'end'], ...more}) {
   const [open, setOpen] = useState(null);
   return html`<div class="actions" role="group" aria-label=${client === undefined ? t('actions.actionsAllMatching') : t('actions.actionsClient')}>
-    ${names.map((name) => html`<button key=${name} class=${`small ${DANGEROUS.includes(name) ? 'danger' : ''}`} onClick=${() => setOpen(name)}>${ACTIONS[name][0]}</button>`)}
+    ${permitted(names, mayChange).map((name) => html`<button key=${name} class=${`small ${DANGEROUS.includes(name) ? 'danger' : ''}`} onClick=${() => setOpen(name)}>${ACTIONS[name][0]}</button>`)}
     ${open && html`<${Confirm} key=${open} action=${open} client=${client} close=${() => setOpen(null)} ...${more} />`}
   </div>`;
 }

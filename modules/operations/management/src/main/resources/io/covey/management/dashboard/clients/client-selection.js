@@ -2,7 +2,7 @@
 import {html, useState} from '../common/page.js';
 import {t} from '../i18n/text.js';
 import {Notice, Said} from '../common/parts.js';
-import {Confirm, actionName} from './actions.js';
+import {Confirm, actionName, permitted} from './actions.js';
 import {BanTerms, LongerBanExists, addBan, scopedValue} from '../access/bans.js';
 import {Change} from '../common/change.js';
 
@@ -40,12 +40,12 @@ function BanClients({clientIds, done}) {
     <p>${t('bans.effect')}</p>${list(clientIds)}<${BanTerms} values=${clientIds} /><//>`;
 }
 
-/** @param {{clientIds: string[], clear: () => void, changed: () => void}} properties */
-export function Selection({clientIds, clear, changed}) {
+/** @param {{clientIds: string[], mayChange: boolean, clear: () => void, changed: () => void}} properties */
+export function Selection({clientIds, mayChange, clear, changed}) {
   const [action, open] = useState(null);
   return html`<div class="actions selected-rows" role="group" aria-label=${t('clients.selected', {n: clientIds.length})}>
     <b>${t('clients.selected', {n: clientIds.length})}</b>
-    ${['disconnect', 'subscribe', 'unsubscribe', 'purge', 'end'].map((name) => html`
+    ${permitted(['disconnect', 'subscribe', 'unsubscribe', 'purge', 'end'], mayChange).map((/** @type {string} */ name) => html`
       <button class=${['purge', 'end'].includes(name) ? 'small danger' : 'small'} onClick=${() => open(name)}>${actionName(name)}</button>`)}
     <${BanClients} clientIds=${clientIds} done=${changed} />
     <button class="small quiet" onClick=${clear}>${t('clients.clearSelection')}</button>

@@ -107,17 +107,17 @@ function possible(client) {
     'bind', ...client.boundTo ? ['unbind'] : [], 'end'] : [];
 }
 
-export function Client({parameters, mayChange}) {
+export function Client({parameters, mayChange, mayKick}) {
   const id = parameters.id ?? '';
   const [tracing, setTracing] = useState(false);
   const found = useAnswer(`clients/${encodeURIComponent(id)}`, ALIVE_SECONDS);
   const unknown = found.failure?.status === 404;
   const lacking = found.failure?.lacking ? found.failure : null;
-  return html`<${Title} text=${html`<${Said} text=${id} />`}>${mayChange && html`<${AddBan} clientId=${id} kind="danger" done=${found.reload} />`}
+  return html`<${Title} text=${html`<${Said} text=${id} />`}>${mayKick && html`<${AddBan} clientId=${id} kind="danger" done=${found.reload} />`}
     ${mayChange && found.answer?.queueMessages > 0 && html`<a class="button" href=${address('recall', {clientId: id})}>${t('recall.title')}</a>`}
     <a class="button" href=${address('clients')}>${t('client.allClients')}</a><//>
     <${Explain} key=${id} client=${id} mayChange=${mayChange} />
-    ${mayChange && html`<${Actions} key=${`act on ${id}`} client=${id} names=${unknown ? [] : possible(found.answer)} done=${found.reload} />`}
+    ${mayKick && html`<${Actions} key=${`act on ${id}`} client=${id} mayChange=${mayChange} names=${unknown ? [] : possible(found.answer)} done=${found.reload} />`}
     ${unknown ? html`<${Unknown} id=${id} failure=${lacking} />` : html`<${Answered} from=${found}>${(client) => html`
       <${Sharing} events=${client.history} />
       <div class="cards"><${Connection} client=${client} /><${Card} title=${t('client.connectionHistory')}><${Timeline} events=${client.history} /><//></div>

@@ -101,7 +101,7 @@ function refreshSeconds(answer) {
   return answer?.total > MANY_SESSIONS || answer?.complete === false ? MANY_SECONDS : ALIVE_SECONDS;
 }
 
-export function Clients({parameters, mayChange}) {
+export function Clients({parameters, mayChange, mayKick}) {
   const chosen = Object.fromEntries(FILTERS.map((name) => [name, parameters[name]]).filter(([, value]) => value));
   const order = parameters.order ?? 'id';
   const query = withQuery('clients', {...chosen, sort: order.replace('-', ''), descending: order.startsWith('-')});
@@ -117,9 +117,9 @@ export function Clients({parameters, mayChange}) {
     <${Card}>
       <${Answered} from=${found}>${({clients, total, complete, next}) => html`
         ${total > 0 && html`<p>${complete ? t('clients.total', {n: total}) : t('clients.totalIncomplete', {n: total})}</p>`}
-        <${Found} clients=${next || total > clients.length ? clients : inNaturalOrder(clients, order)} order=${order} set=${set} selected=${selected} select=${mayChange && select} />
+        <${Found} clients=${next || total > clients.length ? clients : inNaturalOrder(clients, order)} order=${order} set=${set} selected=${selected} select=${mayKick && select} />
         ${(next || total > clients.length) && more}`}<//>
-      ${selected.length > 0 && html`<${Selection} clientIds=${selected} clear=${() => select([])} changed=${found.reload} />`}
-      ${mayChange && html`<details class="bulk"><summary>${t('actions.actionsAllMatching')}</summary><${Actions} selection=${chosen} names=${found.answer?.clients.length === 0 ? [] : undefined} done=${found.reload} /></details>`}
+      ${selected.length > 0 && html`<${Selection} clientIds=${selected} mayChange=${mayChange} clear=${() => select([])} changed=${found.reload} />`}
+      ${mayKick && html`<details class="bulk"><summary>${t('actions.actionsAllMatching')}</summary><${Actions} selection=${chosen} mayChange=${mayChange} names=${found.answer?.clients.length === 0 ? [] : undefined} done=${found.reload} /></details>`}
     <//>`;
 }

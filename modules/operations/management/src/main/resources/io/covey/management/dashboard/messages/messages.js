@@ -37,6 +37,6 @@ function Subscribe() {
 
 export function Messages({me, mayChange}) {
   return html`<${Title} text=${t('common.mqttClient')} />
-    <div class="cards">${me.role === 'monitor' ? html`<${Notice} title=${t('messages.hidden')} />` : html`<${Subscribe} />`}
+    <div class="cards">${['monitor', 'support'].includes(me.role) ? html`<${Notice} title=${t('messages.hidden')} />` : html`<${Subscribe} />`}
       ${mayChange && html`<${Card} title=${t('common.publish')}><${PublishForm} /><//>`}</div>`;
 }

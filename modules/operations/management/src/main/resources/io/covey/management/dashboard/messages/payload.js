@@ -4,7 +4,7 @@ import {bytes, t} from '../i18n/text.js';
 import {Badge, Said} from '../common/parts.js';
 import {readable} from './payload-format.js';
 
-/** Returns whether the node has removed the payload for the monitor role. */
+/** Returns whether the node has removed the payload for the monitor or support role. */
 export function isHidden(message) {
   return message.payload === '' && message.bytes > 0;
 }

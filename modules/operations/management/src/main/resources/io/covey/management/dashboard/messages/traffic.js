@@ -21,8 +21,8 @@ const COLUMNS = [
   [t('retained.size'), (row) => bytes(row.bytes), 'number'],
 ];
 
-/** @param {{parameters: {order?: string, minutes?: string}, mayChange: boolean}} properties */
-export function BusiestTopics({parameters: {order = 'rate', minutes = '60'}, mayChange}) {
+/** @param {{parameters: {order?: string, minutes?: string}, mayKick: boolean}} properties */
+export function BusiestTopics({parameters: {order = 'rate', minutes = '60'}, mayKick}) {
   const found = useAnswer(withQuery('traffic', {order, minutes, limit: 10}), REFRESH_SECONDS);
   /** @param {object} change */
   const set = (change) => location.replace(address('traffic', {order, minutes, ...change}));
@@ -30,7 +30,7 @@ export function BusiestTopics({parameters: {order = 'rate', minutes = '60'}, may
   const [topic, client, ban] = [
     [t('common.topic'), (row) => html`<a href=${address('topics', {topic: row.name})}><${Said} text=${row.name} /></a>`],
     [t('common.clientId'), (row) => row.name ? html`<${ClientLink} id=${row.name} />` : 'REST API'],
-    ['', (row) => mayChange && row.name && html`<div class="actions tight"><${AddBan} clientId=${row.name} /></div>`],
+    ['', (row) => mayKick && row.name && html`<div class="actions tight"><${AddBan} clientId=${row.name} /></div>`],
   ];
   /** @param {Traffic} row */
   const keyOf = (row) => row.name;
