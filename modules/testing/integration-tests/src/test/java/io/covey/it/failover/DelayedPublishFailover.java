@@ -111,7 +111,8 @@ final class DelayedPublishFailover implements FailoverCheck {
         assertThat(new JsonObject(node.get(PATH)).getInteger("total")).isZero();
         Waiting.until(
                 "the cancellation is audited",
-                () -> node.get("/api/v1/audit").contains("cancels the delayed messages to later/#; 2 cancelled"));
+                () -> node.get("/api/v1/audit")
+                        .contains("cancels the delayed messages to later/#; 2 delayed messages"));
     }
 
     private static String covey(NodeProcess node, String... options) throws IOException, InterruptedException {
