@@ -28,7 +28,7 @@ import java.util.function.Consumer;
  */
 final class SessionSweep {
     /** The number of sessions, messages and ranges after which a slice ends. Replay depends on the value. */
-    static final int STEPS_MAX = 4_096;
+    static final int STEPS_MAX = 1_024;
 
     /** The most queues of one recall that wait for the disk. Replay depends on the value. */
     private static final int UNSURVEYED_MAX = 256;
