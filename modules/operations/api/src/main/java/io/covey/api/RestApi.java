@@ -34,7 +34,6 @@ public final class RestApi {
                     TopicsApi.class,
                     RetainedApi.class,
                     DelayedApi.class,
-                    RecallApi.class,
                     MessagesApi.class),
             section(
                     "Integration",

@@ -1,9 +1,9 @@
 package io.covey.cli.messages;
 
-import io.covey.api.RecallApi;
-import io.covey.api.RecallApi.RecallRequest;
-import io.covey.api.RecallApi.RecallResult;
-import io.covey.api.RecallApi.RecallTarget;
+import io.covey.api.SessionsApi;
+import io.covey.api.SessionsApi.RecallRequest;
+import io.covey.api.SessionsApi.RecallResult;
+import io.covey.api.SessionsApi.RecallTarget;
 import io.covey.api.confirm.Effect;
 import io.covey.cli.operator.OperatorCommand;
 import io.covey.cli.rest.ApiResponse;
@@ -60,7 +60,7 @@ public final class RecallCommand extends OperatorCommand {
         }
         RecallTarget target = new RecallTarget(id, filter, clientId, pattern, tenant);
         Outcome<RecallResult> outcome =
-                confirm.send(client(), RecallApi.RECALL, (step, withNew) -> new RecallRequest(target, step, withNew));
+                confirm.send(client(), SessionsApi.RECALL, (step, withNew) -> new RecallRequest(target, step, withNew));
         System.out.println(
                 json()
                         ? outcome.json("recalled", "sent", "newer", "delayedKept", "skipped")

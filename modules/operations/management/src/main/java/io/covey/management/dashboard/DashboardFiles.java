@@ -102,6 +102,7 @@ public final class DashboardFiles {
             "messages/payload-format.js",
             "messages/properties.js",
             "messages/publish.js",
+            "messages/recall.js",
             "messages/receivers.js",
             "messages/retained.js",
             "messages/subscriptions.js",

@@ -1,10 +1,10 @@
 package io.covey.management.recall;
 
 import io.covey.api.Missing;
-import io.covey.api.RecallApi;
-import io.covey.api.RecallApi.RecallRequest;
-import io.covey.api.RecallApi.RecallResult;
-import io.covey.api.RecallApi.RecallTarget;
+import io.covey.api.SessionsApi;
+import io.covey.api.SessionsApi.RecallRequest;
+import io.covey.api.SessionsApi.RecallResult;
+import io.covey.api.SessionsApi.RecallTarget;
 import io.covey.api.confirm.Effect;
 import io.covey.broker.Node;
 import io.covey.broker.recall.RecallPort;
@@ -36,7 +36,6 @@ import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The route that recalls queued and delayed messages. Confined to the management event loop. */
@@ -61,7 +60,7 @@ public final class RecallRoutes implements Routes {
 
     @Override
     public void mount(Router router) {
-        new ApiRouter(router).on(RecallApi.RECALL, this::recall);
+        new ApiRouter(router).on(SessionsApi.RECALL, this::recall);
     }
 
     private void recall(RecallRequest request, Reply<RecallResult> reply) {
@@ -106,10 +105,6 @@ public final class RecallRoutes implements Routes {
     private static void validate(RecallTarget target) {
         if (target.id() == null && target.filter() == null) {
             throw new ApiException("the parameter id or filter is required");
-        }
-        if (Stream.of(target.id(), target.filter(), target.clientId(), target.match())
-                .anyMatch(""::equals)) {
-            throw new ApiException("id, filter, clientId and match must not be empty; omit a parameter to match all");
         }
         if (target.clientId() != null && target.match() != null) {
             throw new ApiException("clientId and match cannot be combined");

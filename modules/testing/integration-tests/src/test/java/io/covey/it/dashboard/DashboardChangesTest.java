@@ -160,6 +160,29 @@ class DashboardChangesTest extends DashboardFixture {
     }
 
     @Test
+    void aRecallShowsItsPreviewAndKeepsTheOtherMessages() throws Exception {
+        try (Probe probe = cluster.probe(0, Mqtt.V5)) {
+            probe.accepted(probe.connect("charger").persistent())
+                    .subscribe("rollout/#", 1)
+                    .disconnect();
+            Waiting.until("it is offline", () -> node.isAway(probe.id("charger")));
+            for (String topic : List.of("rollout/firmware", "rollout/tariff")) {
+                node.post("/api/v1/publish", "{\"topic\": \"" + topic + "\", \"qos\": 1}");
+            }
+            browser.go("recall");
+            browser.find("input[name=filter]").sendKeys("rollout/firmware");
+            browser.named("Preview").click();
+            browser.awaitText("This deletes 1 message");
+            submit();
+            browser.awaitText("Already sent and not yet acknowledged: 0");
+            closeAfter("Deleted 1 message");
+            assertThat(get("clients/" + probe.id("charger") + "/queue").encode())
+                    .contains("rollout/tariff")
+                    .doesNotContain("rollout/firmware");
+        }
+    }
+
+    @Test
     void sessionsAreAdoptedAndATenantsDeadLettersPurged() throws Exception {
         try (Probe probe = cluster.probe(0, Mqtt.V5)) {
             probe.accepted(probe.connect("orphan").persistent()).disconnect();
