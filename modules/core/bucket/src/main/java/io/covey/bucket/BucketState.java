@@ -145,6 +145,7 @@ public final class BucketState {
         eviction = new QueueEviction(sessions, groups);
         formerEviction = new Format14Eviction(memoryAccount, sessions, groups, eviction);
         memoryAccount.setEviction(formerEviction::free);
+        memoryAccount.setHistoryTrim(groups.histories()::free);
         probe = new QueueProbe(memoryAccount, index, sessions, groups);
         maintenance = new SessionMaintenance(memoryAccount, sessions, eviction);
         queries = new OperatorQueries(sessions);
@@ -367,6 +368,8 @@ public final class BucketState {
                 sinks.appendDeadLetter((DeclarationCommand.AppendDeadLetter) command, batchOwner, nowMillis);
             case REPLAY_DEAD_LETTERS ->
                 groups.declarations().replay((DeclarationCommand.ReplayDeadLetters) command, nowMillis);
+            case START_REWIND -> groups.declarations().rewind((DeclarationCommand.StartRewind) command, nowMillis);
+            case COUNT_HISTORY -> groups.declarations().count((DeclarationCommand.CountHistory) command, nowMillis);
             case MEASURE_RECEIVERS -> probe.measure((SpaceCommand.MeasureReceivers) command, nowMillis);
             case MEASURE_GROUP -> probe.measure((SpaceCommand.MeasureGroup) command);
             case EVICT_QUEUES -> eviction.evict((SpaceCommand.EvictQueues) command);
@@ -503,6 +506,7 @@ public final class BucketState {
         origins = Math.min(origins, Math.min(messageIds.dueMillis(), responseLocks.dueMillis()));
         long messages = Math.min(retained.expiryDueMillis(), delayed.dueMillis());
         long queued = Math.min(sessions.finishDueMillis(), sessions.membership().tickDueMillis());
+        messages = Math.min(messages, groups.histories().tickDueMillis());
         return Math.min(origins, Math.min(queued, messages));
     }
 

@@ -19,6 +19,8 @@ import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.SharedPolicy;
 import io.covey.bucket.model.SharedStrategy;
+import io.covey.bucket.rewind.HistoryRange;
+import io.covey.bucket.rewind.Rewind;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import java.util.ArrayList;
@@ -80,6 +82,9 @@ public final class RandomGroupCommands {
         }
         if (declares && kind < 11) {
             return List.of(declaration(filter, nowMillis));
+        }
+        if (declares && kind < 14) {
+            return List.of(rewindOrCount(filter, nowMillis));
         }
         if (kind < 42) {
             return publish(filter, nowMillis);
@@ -155,7 +160,21 @@ public final class RandomGroupCommands {
                 kind == 3
                         ? null
                         : new GroupDeclaration.Retries(1_000, random.nextInt(3), 2_000, kind % 2 * 500, 2_000));
-        return new DeclarationCommand.Declare(filter, declaration, 20);
+        GroupDeclaration.History history = random.nextInt(5) == 0
+                ? null
+                : new GroupDeclaration.History(1 + random.nextInt(30), 1L << random.nextInt(10, 16));
+        return new DeclarationCommand.Declare(filter, declaration.withHistory(history), 20);
+    }
+
+    private Command rewindOrCount(String filter, long nowMillis) {
+        HistoryRange range = random.nextInt(5) == 0
+                ? HistoryRange.EMPTY
+                : new HistoryRange(
+                        nowMillis - random.nextInt(20_000), HistoryRange.OPEN_END, random.nextBoolean() ? "" : "a/#");
+        return random.nextBoolean()
+                ? new DeclarationCommand.StartRewind(filter, new Rewind(nowMillis, range, 0))
+                : new DeclarationCommand.CountHistory(
+                        QueueName.ofGroup(filter, random.nextInt(2)), -1 - random.nextInt(3), range);
     }
 
     private List<LoanReport.Failure> failures(long next) {

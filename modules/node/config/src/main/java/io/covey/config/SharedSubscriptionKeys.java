@@ -126,6 +126,17 @@ public final class SharedSubscriptionKeys {
                 .reloadable()
                 .size(128L << 20, 1, 1L << 50);
 
+        public static final Key<Duration> HISTORY = KEYS.define("groups.*.history")
+                .describe(
+                        "how long the group keeps its messages, so that it can be rewound; 0: no history, which deletes an existing one")
+                .reloadable()
+                .duration(Unit.SECONDS, 0, 0, 315_360_000);
+
+        public static final Key<Long> HISTORY_BYTES = KEYS.define("groups.*.history-bytes")
+                .describe("size of the history above which its oldest messages are trimmed")
+                .reloadable()
+                .size(10L << 30, 1, 1L << 50);
+
         private Declared() {}
     }
 

@@ -39,6 +39,14 @@ public final class GroupMetrics implements MultiCollector {
             meters.register(Metric.GROUP_MEMBERS, group.measured()::connected, name);
             meters.register(Metric.GROUP_DEAD_LETTERS, group.measured()::deadLetters, name);
             meters.register(Metric.GROUP_DEAD_LETTERS_FULL, () -> group.areDeadLettersFull() ? 1 : 0, name);
+            if (group.declaration().history() != null) {
+                meters.register(
+                        Metric.GROUP_HISTORY_BYTES, group.measured().history().size()::bytes, name);
+                meters.register(
+                        Metric.GROUP_HISTORY_AGE,
+                        () -> group.historyAgeMillis(clusterMillis.getAsLong()) / 1_000.0,
+                        name);
+            }
         }
         return meters.collect();
     }

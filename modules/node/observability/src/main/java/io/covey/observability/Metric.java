@@ -196,6 +196,18 @@ public enum Metric {
             "Failed messages stay in the group. Replay or purge the dead letters."
                     + " Every node reports the whole cluster, so aggregate with max().",
             "group"),
+    GROUP_HISTORY_BYTES(
+            Kind.GAUGE,
+            "covey_group_history_bytes",
+            "Size of a declared group's history",
+            "The oldest messages are trimmed at groups.NAME.history-bytes. Every node reports the whole cluster, so aggregate with max().",
+            "group"),
+    GROUP_HISTORY_AGE(
+            Kind.GAUGE,
+            "covey_group_history_age_seconds",
+            "Age of the oldest message in a declared group's history",
+            "If it stays below groups.NAME.history, raise history-bytes or add disk space. Every node reports the whole cluster, so aggregate with max().",
+            "group"),
     TENANT_QUOTA(
             Kind.GAUGE,
             "covey_tenant_quota",

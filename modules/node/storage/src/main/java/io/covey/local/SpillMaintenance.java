@@ -6,6 +6,7 @@ import io.covey.bucket.command.SpaceCommand;
 import io.covey.bucket.share.BlockForecast;
 import io.covey.bucket.share.Shortage;
 import io.covey.bucket.share.SpaceUse;
+import io.covey.bucket.spill.SpillPlanner;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +55,9 @@ final class SpillMaintenance {
 
     /** The size of each replica's waiting messages, on disk and in memory, at its last review. */
     private final long[] backlogs;
+
+    /** The histories of groups in each replica, at its last review. */
+    private final Map<Integer, List<SpillPlanner.Summary>> histories = new TreeMap<>();
 
     private long knownBytesMax;
     private long knownArrivalNanos;
@@ -139,12 +143,15 @@ final class SpillMaintenance {
         }
         updateAllowance(bytesMax, current && share.admit(partitions, begun));
         long totalBytes = spaces.totalBytes();
+        boolean trimming = trimHistories();
         List<SpaceUse> all = measure();
         long liveBytes = spaces.liveBytes();
         budget.sample(liveBytes, System.nanoTime());
         boolean nearlyFull = budget.isNearlyFull(liveBytes);
-        List<SpaceUse> atRisk = monitor.sample(
-                all.stream().filter(space -> !spaces.evicts(space)).toList());
+        List<SpaceUse> atRisk = monitor.sample(all.stream()
+                .filter(space -> !spaces.evicts(space))
+                .map(historyTrim()::without)
+                .toList());
         if ((nearlyFull || !atRisk.isEmpty()) && scanner.isDue()) {
             List<EvictionOrder.Queue> largest = scanner.scan();
             if (nearlyFull) {
@@ -155,7 +162,25 @@ final class SpillMaintenance {
         dueAtBytes = totalBytes + all.stream().mapToLong(this::stepOf).min().orElseThrow();
         monitor.forecast(atRisk);
         measureSinks(!spaces.isInMemory() && (nearlyFull || budget.isAboveTarget(spaces.countedBytes())));
-        return evictExcess();
+        return trimming || evictExcess();
+    }
+
+    private HistoryTrim historyTrim() {
+        return new HistoryTrim(histories.entrySet().stream()
+                .flatMap(each ->
+                        each.getValue().stream().map(summary -> new EvictionOrder.Queue(each.getKey(), summary)))
+                .toList());
+    }
+
+    /** Trims the histories of groups for the first limit that needs it. Returns whether a bucket has confirmed that. */
+    private boolean trimHistories() throws InterruptedException {
+        HistoryTrim trim = historyTrim();
+        for (SpaceUse space : trim.histories().isEmpty() ? List.<SpaceUse>of() : measure()) {
+            if (evict(trim.victims(space), space)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private long stepOf(SpaceUse space) {
@@ -274,10 +299,13 @@ final class SpillMaintenance {
         partitions.get(partition).compare(replica);
         return new Sizes(
                 replica == null ? 0 : replica.bucket().spilled().spillableBytes(),
-                partitions.get(partition).liveBytes());
+                partitions.get(partition).liveBytes(),
+                replica == null
+                        ? List.of()
+                        : replica.bucket().spilled().inventory().histories(!spaces.isInMemory()));
     }
 
-    private record Sizes(long memoryBytes, long diskBytes) {}
+    private record Sizes(long memoryBytes, long diskBytes, List<SpillPlanner.Summary> histories) {}
 
     /** Compares a partition's bucket with its chunks, and starts the reads that are due. Returns false on timeout. */
     private boolean review(int partition) throws InterruptedException {
@@ -300,6 +328,7 @@ final class SpillMaintenance {
                     failure.getMessage());
         }
         if (sizes != null) { // the scan above may have found shared chunks unused
+            histories.put(partition, sizes.histories);
             backlogs[partition] = sizes.memoryBytes
                     + Math.min(sizes.diskBytes, partitions.get(partition).liveBytes());
         }
@@ -316,6 +345,10 @@ final class SpillMaintenance {
         if (budget.nominalBytesMax() != knownBytesMax) {
             return false; // the allowance is for another limit
         }
+        return evict(selected, space);
+    }
+
+    private boolean evict(List<EvictionOrder.Victim> selected, SpaceUse space) throws InterruptedException {
         Map<Integer, List<EvictionOrder.Victim>> victims = selected.stream()
                 .collect(Collectors.groupingBy(EvictionOrder.Victim::partition, TreeMap::new, Collectors.toList()));
         // All partitions evict concurrently, because each command may wait behind publishes in its lane.
@@ -335,7 +368,7 @@ final class SpillMaintenance {
 
     private CompletableFuture<Boolean> execute(int partition, List<EvictionOrder.Victim> victims, SpaceUse space)
             throws InterruptedException {
-        if (space.limit().equals(QueueSpaces.DISK_LIMIT)) {
+        if (!spaces.isInMemory()) {
             List<QueueRead> reads = scanner.ofBucket(partition, List.of(), bucket -> plan(bucket, victims));
             return loader.execute(partition, reads == null ? List.of() : reads);
         }

@@ -5,14 +5,16 @@ import io.covey.api.binding.Body;
 import io.covey.api.binding.Default;
 import io.covey.api.binding.Doc;
 import io.covey.api.binding.Endpoint;
+import io.covey.api.binding.OmitIfNull;
 import io.covey.api.binding.OneOf;
 import io.covey.api.confirm.Confirmation;
 import io.covey.api.confirm.Effect;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The routes that list, declare and delete the groups that exist without members. */
+/** The routes that list, declare, rewind and delete the groups that exist without members. */
 public final class GroupsApi {
 
     private static final String NOT_FOUND = "The group is not declared";
@@ -34,24 +36,45 @@ public final class GroupsApi {
             .description("The settings become runtime overrides of groups.NAME; omitted ones keep their values. The"
                     + " group collects every message that is published after the response. With the header"
                     + " If-None-Match: *, a configured group is not changed.")
-            .error(409, "The request changes the filter, share or tenant of a group, or the format version is below 12")
+            .error(
+                    409,
+                    "The request changes the filter, share or tenant of a group, or sets a history below format version 15")
             .error(412, "The group is configured despite If-None-Match")
             .build(DeclareRequest.class, GroupDeclared.class);
 
     public static final Endpoint<GroupDeletion, GroupDeleted> DELETE = Endpoint.delete("/api/v1/groups/{name}")
             .id("deleteGroupsName")
-            .summary("Delete the declaration and the dead letters of a group")
+            .summary("Delete the declaration, the dead letters and the history of a group")
             .description("Its messages are deleted as soon as it has no member.")
             .error(404, NOT_FOUND)
             .error(
                     409,
-                    "The group has messages or dead letters and neither confirm nor force is given, or a node's file has the group")
+                    "The group has messages, dead letters or a history and neither confirm nor force is given, or a node's file has the group")
             .error(412, Confirmation.OUTDATED)
             .build(GroupDeletion.class, GroupDeleted.class);
 
+    public static final Endpoint<RewindRequest, GroupRewound> REWIND = Endpoint.post("/api/v1/groups/{name}/rewind")
+            .id("postGroupsNameRewind")
+            .summary("Deliver messages from the history of a group again")
+            .description(
+                    "The messages go to the members in their original order, before the group's backlog. The rewind continues after the response, and the group shows its progress. Repeating a confirmed request has no further effect.")
+            .error(404, NOT_FOUND)
+            .error(409, "The group has no history, or another rewind is running")
+            .error(412, Confirmation.OUTDATED)
+            .error(429, "Too many dry runs are counting this history")
+            .build(RewindRequest.class, GroupRewound.class);
+
+    public static final Endpoint<GroupPath, RewindCancelled> CANCEL_REWIND = Endpoint.delete(
+                    "/api/v1/groups/{name}/rewind")
+            .id("deleteGroupsNameRewind")
+            .summary("Cancel the running rewind of a group")
+            .error(404, NOT_FOUND)
+            .error(409, "No rewind is running")
+            .build(GroupPath.class, RewindCancelled.class);
+
     private GroupsApi() {}
 
-    /** The request of {@link #SHOW}. */
+    /** The request of {@link #SHOW} and {@link #CANCEL_REWIND}. */
     public record GroupPath(String name) {}
 
     /** The response of {@link #LIST}. */
@@ -85,7 +108,70 @@ public final class GroupsApi {
             long deadLetters,
 
             @Doc("whether the dead letters are at their limit, so that failed messages stay in the group")
-            boolean deadLettersFull) {}
+            boolean deadLettersFull,
+
+            @Doc("absent if the group keeps none") @OmitIfNull @Nullable
+            HistoryView history) {}
+
+    /** What a group could deliver again. */
+    public record HistoryView(
+            long messages,
+            long bytes,
+
+            @Doc("when the oldest message was published") @Nullable
+            Instant oldest,
+
+            @Doc("the last rewind") @Nullable RewindView rewind) {}
+
+    /** The progress of a rewind. */
+    public record RewindView(
+            @OneOf({"running", "complete", "cancelled"}) String state,
+            Instant requestedAt,
+
+            @Doc("the messages that were counted before it started")
+            long expected,
+
+            @Doc(
+                    "the messages that members have got; if a complete rewind has fewer than expected, the others had expired or were trimmed")
+            long sent) {}
+
+    /** The request of {@link #REWIND}. */
+    public record RewindRequest(
+            String name,
+
+            @Doc("where to start: an age such as 90s, 15m, 1h or 7d, or a time such as 2030-01-31T12:00:00Z")
+            String from,
+
+            @Doc("where to end, in the same form; default: at the last message that the group has delivered") @Nullable
+            String until,
+
+            @Doc("a Topic Filter that selects the messages; default: all") @Nullable
+            String filter,
+
+            @JsonUnwrapped Confirmation confirmation) {}
+
+    /** The response of {@link #REWIND}. Its effect counts the messages that are delivered again. */
+    public record GroupRewound(
+            Instant from,
+            @Nullable Instant until,
+
+            @Doc("when the oldest message of the history was published; earlier ones cannot be delivered") @Nullable
+            Instant oldest,
+
+            @Doc("the messages that wait for their first delivery; they are not counted, and follow the rewind")
+            long queued,
+
+            @Doc("the connected members; without one, the rewind waits")
+            int connected,
+
+            @Doc("whether an earlier request with this confirm has already started the rewind")
+            boolean repeated,
+
+            Effect effect) {}
+
+    /** The response of {@link #CANCEL_REWIND}. */
+    public record RewindCancelled(
+            @Doc("about how many messages members had got") long sent) {}
 
     /** The stored settings of a group. */
     public record GroupSettings(
@@ -99,6 +185,8 @@ public final class GroupsApi {
             String overflow,
 
             @Doc("0: no limit") long maxAgeSeconds,
+            @Doc("0: no history") long historySeconds,
+            @Doc("0: no history") long historyBytes,
             @JsonUnwrapped GroupRetries retries) {}
 
     /** When a group gives up a delivery, and when a message. */

@@ -13,6 +13,7 @@ import io.covey.testkit.client.SimulatedFeature;
 import io.covey.testkit.client.SimulatedFleet;
 import io.covey.testkit.client.SimulatedJobs;
 import io.covey.testkit.client.SimulatedReceipts;
+import io.covey.testkit.client.SimulatedRewinds;
 import io.covey.testkit.client.SimulatedTenants;
 import io.covey.testkit.cluster.FaultInjector;
 import io.covey.testkit.cluster.SimulatedGrid;
@@ -316,6 +317,9 @@ public final class ClusterSimulation {
         }
         if (SimulatedJobs.arePartOf(seed, tampering)) {
             return new SimulatedJobs(world, tampering);
+        }
+        if (SimulatedRewinds.arePartOf(seed, tampering)) {
+            return new SimulatedRewinds(world, tampering);
         }
         if (SimulatedTenants.arePartOf(seed, tampering, scenario, workers)) {
             return new SimulatedTenants(world, tampering);

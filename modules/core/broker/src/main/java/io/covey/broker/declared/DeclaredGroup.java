@@ -59,6 +59,12 @@ public record DeclaredGroup(
         return oldest < 0 ? 0 : Math.max(0, nowMillis - oldest);
     }
 
+    /** Returns the age of the oldest message in the history, or 0. */
+    public long historyAgeMillis(long nowMillis) {
+        long oldest = measured.history().size().oldestAtMillis();
+        return oldest < 0 ? 0 : Math.max(0, nowMillis - oldest);
+    }
+
     public boolean areDeadLettersFull() {
         GroupDeclaration.Retries retries = declaration.retries();
         return retries != null && measured.deadLetterBytes() >= retries.deadLetterBytesMax();

@@ -9,6 +9,7 @@ import io.covey.bucket.command.DeclarationCommand;
 import io.covey.bucket.command.DeclaredGroupsQuery;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeState;
@@ -42,9 +43,13 @@ public final class DeclaredGroups {
     private final Lanes lanes;
     private final BucketQueries queries;
     private final int spreadAfter;
+    private final GroupRewinds rewinds;
 
     private final Set<String> pending = new TreeSet<>();
     private final Set<String> inFlight = new HashSet<>();
+    /** The groups that are stored without their history, because the format version is too low. */
+    private final Set<String> awaitingFormat = new TreeSet<>();
+
     private final List<Waiter> waiters = new ArrayList<>();
     private Map<String, GroupDeclaration> configured = Map.of();
 
@@ -81,6 +86,11 @@ public final class DeclaredGroups {
         this.lanes = lanes;
         this.queries = new BucketQueries(loop, status, lanes);
         this.spreadAfter = spreadAfter;
+        this.rewinds = new GroupRewinds(loop, status, state, lanes);
+    }
+
+    public GroupRewinds rewinds() {
+        return rewinds;
     }
 
     /** Sets the receiver of warnings about the declarations that this node stores. */
@@ -204,12 +214,21 @@ public final class DeclaredGroups {
                         before -> warnOfReordering(filter, declaration, (Result.Ranked) before));
 
         Result[] result = new Result[1];
+        GroupDeclaration supported = keepsHistories() ? declaration : declaration.withHistory(null);
         laneOf(filter)
                 .submit(
-                        new DeclarationCommand.Declare(filter, declaration, spreadAfter),
+                        new DeclarationCommand.Declare(filter, supported, spreadAfter),
                         true,
                         new Lane.RouteWaiter(
                                 confirmed -> result[0] = confirmed, () -> stored(filter, declaration, result[0])));
+        if (!supported.equals(declaration) && awaitingFormat.add(filter)) {
+            warnings.accept("group " + declaration.name() + " keeps no history until the cluster has format version "
+                    + FormatVersion.GROUP_HISTORY + "; finish the upgrade");
+        }
+    }
+
+    private boolean keepsHistories() {
+        return status.hasFormat(FormatVersion.GROUP_HISTORY);
     }
 
     private void warnOfReordering(String filter, GroupDeclaration next, Result.Ranked before) {
@@ -274,6 +293,11 @@ public final class DeclaredGroups {
         page.first().forEach(item -> absent.remove(item.filter()));
         absent.removeIf(filter -> page.missing().contains(lanes.partitionOfShared(filter)));
         if (page.first().size() < GROUPS_MAX && pending.addAll(absent)) {
+            storePending();
+        }
+        if (!awaitingFormat.isEmpty() && keepsHistories() && inFlight.isEmpty()) {
+            awaitingFormat.stream().filter(configured::containsKey).forEach(pending::add);
+            awaitingFormat.clear();
             storePending();
         }
     }

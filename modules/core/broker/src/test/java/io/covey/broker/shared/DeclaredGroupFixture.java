@@ -3,6 +3,7 @@ package io.covey.broker.shared;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.broker.TestClient;
+import io.covey.broker.TestCluster;
 import io.covey.broker.declared.DeclaredGroup;
 import io.covey.broker.declared.DeclaredGroups;
 import io.covey.bucket.command.GroupDeadLetter;
@@ -29,7 +30,11 @@ final class DeclaredGroupFixture {
     private int devices;
 
     DeclaredGroupFixture(int spreadAfter) {
-        groups = new GroupFixture(spreadAfter);
+        this(new TestCluster(), spreadAfter);
+    }
+
+    DeclaredGroupFixture(TestCluster empty, int spreadAfter) {
+        groups = new GroupFixture(empty, spreadAfter);
     }
 
     static List<String> jobs(int from, int to) {
@@ -38,8 +43,10 @@ final class DeclaredGroupFixture {
 
     void declare(
             SharedStrategy strategy, QueueLimits limits, QueueOverflow overflow, GroupDeclaration.Retries retries) {
-        GroupDeclaration declaration =
-                new GroupDeclaration("jobs", new SharedPolicy(strategy, 30_000), limits, overflow, retries);
+        declareAs(new GroupDeclaration("jobs", new SharedPolicy(strategy, 30_000), limits, overflow, retries));
+    }
+
+    void declareAs(GroupDeclaration declaration) {
         groups.node().node.declareGroups(Map.of(FILTER, declaration));
         List<List<String>> missing = new ArrayList<>();
         port().whenStored(1_000, missing::add);

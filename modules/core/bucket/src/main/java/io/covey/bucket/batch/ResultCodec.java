@@ -88,6 +88,7 @@ public final class ResultCodec {
             case MESSAGES_DROPPED -> writeMessagesDropped(out, (Result.MessagesDropped) result);
             case SESSION_LIST -> writeSessionList(out, (Result.SessionList) result);
             case TENANT_LETTERS_PURGED -> writeLettersPurged(out, (Result.TenantLettersPurged) result);
+            case HISTORY_COUNTED -> writeHistoryCounted(out, (Result.HistoryCounted) result);
             case MOVE_STARTED -> writeMoveStarted(out, (Result.MoveStarted) result);
             case UNFINISHED_FLOWS -> writeFlows(out, (Result.UnfinishedFlows) result);
             case SESSIONS_DELETED -> writeSessionsDeleted(out, (Result.SessionsDeleted) result);
@@ -182,6 +183,7 @@ public final class ResultCodec {
             case MESSAGES_DROPPED -> new Result.MessagesDropped(in.varInt());
             case SESSION_LIST -> new Result.SessionList(in.varInt(), ListCodec.read(in, Result.SessionSummary::read));
             case TENANT_LETTERS_PURGED -> new Result.TenantLettersPurged(in.varInt(), in.varInt(), in.varLong());
+            case HISTORY_COUNTED -> new Result.HistoryCounted(in.varLong(), in.bool());
             case MOVE_STARTED ->
                 new Result.MoveStarted(in.bool(), in.varInt(), in.bool(), in.bool() ? OutboxEntry.read(in) : null);
             case UNFINISHED_FLOWS -> new Result.UnfinishedFlows(in.varLong(), in.varLong());
@@ -439,6 +441,10 @@ public final class ResultCodec {
 
     private static ByteWriter writeLettersPurged(ByteWriter out, Result.TenantLettersPurged result) {
         return out.varInt(result.examined()).varInt(result.purged()).varLong(result.left());
+    }
+
+    private static ByteWriter writeHistoryCounted(ByteWriter out, Result.HistoryCounted result) {
+        return out.varLong(result.messages()).bool(result.complete());
     }
 
     private static ByteWriter writeSessionsDeleted(ByteWriter out, Result.SessionsDeleted ended) {

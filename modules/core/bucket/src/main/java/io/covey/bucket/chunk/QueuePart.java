@@ -8,6 +8,7 @@ import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The outcome of a {@link QueueRead}: the messages at the front of a run that are dropped, and those that are kept.
@@ -18,6 +19,7 @@ import java.util.List;
  * @param next the message that follows them
  * @param rewrite whether the kept messages are written to disk again, instead of staying in memory
  * @param tenants all these messages by tenant, if the run counts them
+ * @param progress null unless the part is the result of a search of a history, and leaves the run unchanged
  */
 public record QueuePart(
         QueueName queue,
@@ -28,9 +30,25 @@ public record QueuePart(
         RunSize size,
         RunFront next,
         boolean rewrite,
-        TenantSizes tenants) {
+        TenantSizes tenants,
+        HistoryWindow.@Nullable Progress progress) {
     private static final int REWRITE = 1;
     private static final int WITH_TENANTS = 2;
+    private static final int WITH_PROGRESS = 64;
+
+    /** Creates a part that is removed from its run. */
+    public QueuePart(
+            QueueName queue,
+            RunId run,
+            long from,
+            List<Drop> drops,
+            List<SpilledEntry> kept,
+            RunSize size,
+            RunFront next,
+            boolean rewrite,
+            TenantSizes tenants) {
+        this(queue, run, from, drops, kept, size, next, rewrite, tenants, null);
+    }
 
     /** Creates a part of a run that does not count its messages by tenant. */
     public QueuePart(
@@ -117,9 +135,14 @@ public record QueuePart(
         ListCodec.write(part.kept, (to, entry) -> entry.write(to), out);
         part.size.write(out);
         part.next.write(out);
-        out.u8((part.rewrite ? REWRITE : 0) | (part.tenants.isEmpty() ? 0 : WITH_TENANTS));
+        out.u8((part.rewrite ? REWRITE : 0)
+                | (part.tenants.isEmpty() ? 0 : WITH_TENANTS)
+                | (part.progress == null ? 0 : WITH_PROGRESS));
         if (!part.tenants.isEmpty()) {
             part.tenants.write(out);
+        }
+        if (part.progress != null) {
+            part.progress.write(out);
         }
     }
 
@@ -133,6 +156,7 @@ public record QueuePart(
         RunFront next = RunFront.read(in);
         int flags = in.u8();
         TenantSizes tenants = (flags & WITH_TENANTS) == 0 ? TenantSizes.NONE : TenantSizes.read(in);
-        return new QueuePart(queue, run, from, drops, kept, size, next, (flags & REWRITE) != 0, tenants);
+        HistoryWindow.Progress progress = (flags & WITH_PROGRESS) == 0 ? null : HistoryWindow.Progress.read(in);
+        return new QueuePart(queue, run, from, drops, kept, size, next, (flags & REWRITE) != 0, tenants, progress);
     }
 }

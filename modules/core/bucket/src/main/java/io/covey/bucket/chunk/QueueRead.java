@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param tracked whether the part must list the tracked messages that it drops
  * @param marksSent whether the format version lets that list say which messages were sent
  * @param purgedTenant the tenant whose messages are dropped, or the empty string
+ * @param window null unless the read searches a history, from any position of the run
  */
 public record QueueRead(
         QueueName queue,
@@ -35,7 +36,27 @@ public record QueueRead(
         TenantSizes tenants,
         boolean tracked,
         boolean marksSent,
-        String purgedTenant) {
+        String purgedTenant,
+        @Nullable HistoryWindow window) {
+    /** Creates a search of a history. With {@code keepBytes} of 0, it only counts. */
+    public static QueueRead ofHistory(
+            QueueName queue, ChunkRange range, RunSize size, long keepBytes, long nowMillis, HistoryWindow window) {
+        return new QueueRead(
+                queue,
+                range,
+                size,
+                Excess.NONE,
+                keepBytes,
+                false,
+                QueueLimits.BUCKET_DEFAULTS,
+                nowMillis,
+                TenantSizes.NONE,
+                false,
+                false,
+                "",
+                window);
+    }
+
     /** Creates a read that purges no tenant. */
     public QueueRead(
             QueueName queue,
@@ -49,13 +70,14 @@ public record QueueRead(
             TenantSizes tenants,
             boolean tracked,
             boolean marksSent) {
-        this(queue, range, size, excess, keepBytes, rewrite, limits, nowMillis, tenants, tracked, marksSent, "");
+        this(queue, range, size, excess, keepBytes, rewrite, limits, nowMillis, tenants, tracked, marksSent, "", null);
     }
 
     /** Returns a copy that also drops the messages of a tenant. */
     public QueueRead purging(String tenant) {
         return new QueueRead(
-                queue, range, size, excess, keepBytes, rewrite, limits, nowMillis, tenants, tracked, marksSent, tenant);
+                queue, range, size, excess, keepBytes, rewrite, limits, nowMillis, tenants, tracked, marksSent, tenant,
+                window);
     }
 
     /** Creates a read of a run that needs neither counts by tenant nor outcomes. */
@@ -86,11 +108,12 @@ public record QueueRead(
      * @param payloads creates the reader that deduplicates large payloads
      */
     public @Nullable QueuePart execute(ChunkSource source, Supplier<PayloadReader> payloads) {
-        return new RunScan(this, source, payloads).scan();
+        return window != null ? window.search(this, source, payloads) : new RunScan(this, source, payloads).scan();
     }
 
     /** Returns a part that drops the unreadable messages at the front of the run, or null if the first is readable. */
     public @Nullable QueuePart skipUnreadable(ChunkSource source, Supplier<PayloadReader> payloads) {
-        return new RunScan(this, source, payloads).skipUnreadable();
+        QueuePart unreadable = new RunScan(this, source, payloads).skipUnreadable();
+        return window == null || unreadable == null ? unreadable : window.skip(this, unreadable.messages());
     }
 }

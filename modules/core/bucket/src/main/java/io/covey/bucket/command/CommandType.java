@@ -68,6 +68,8 @@ public enum CommandType {
     STORE_DEAD_LETTER(81),
     APPEND_DEAD_LETTER(43),
     REPLAY_DEAD_LETTERS(82),
+    START_REWIND(160),
+    COUNT_HISTORY(161),
     CHECK_CLAIM(83),
     MEASURE_RECEIVERS(150),
     MEASURE_GROUP(151),
@@ -274,6 +276,8 @@ public enum CommandType {
             case UNDECLARE_GROUP -> DeclarationCommand.Undeclare.read(in);
             case STORE_DEAD_LETTER -> DeclarationCommand.StoreDeadLetter.read(in);
             case REPLAY_DEAD_LETTERS -> DeclarationCommand.ReplayDeadLetters.read(in);
+            case START_REWIND -> DeclarationCommand.StartRewind.read(in);
+            case COUNT_HISTORY -> DeclarationCommand.CountHistory.read(in);
             case MEASURE_RECEIVERS -> SpaceCommand.MeasureReceivers.read(in);
             case MEASURE_GROUP -> SpaceCommand.MeasureGroup.read(in);
             case EVICT_QUEUES -> SpaceCommand.EvictQueues.read(in);

@@ -2,6 +2,9 @@ package io.covey.bucket.command;
 
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
+import io.covey.bucket.model.QueueName;
+import io.covey.bucket.rewind.HistoryRange;
+import io.covey.bucket.rewind.Rewind;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
@@ -34,6 +37,11 @@ public sealed interface DeclarationCommand extends Command.SharedBase {
         }
 
         @Override
+        public int formatMin() {
+            return declaration.history() == null ? ANY_FORMAT : FormatVersion.GROUP_HISTORY;
+        }
+
+        @Override
         public void write(ByteWriter out) {
             GroupDeclaration.write(declaration, out.string(filter)).varInt(spreadAfter);
         }
@@ -61,6 +69,65 @@ public sealed interface DeclarationCommand extends Command.SharedBase {
 
         static Undeclare read(ByteReader in) {
             return new Undeclare(in.string(), in.bool());
+        }
+    }
+
+    /**
+     * Rewinds a group, or cancels its rewind. Returns {@link Result.Done}, also for a retry; or {@link Result.Fenced} if
+     * the group has no history, or another rewind is running or has a later id.
+     */
+    record StartRewind(String filter, Rewind rewind) implements DeclarationCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.START_REWIND;
+        }
+
+        @Override
+        public int formatMin() {
+            return FormatVersion.GROUP_HISTORY;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            rewind.write(out.string(filter));
+        }
+
+        static StartRewind read(ByteReader in) {
+            return new StartRewind(in.string(), Rewind.read(in));
+        }
+    }
+
+    /**
+     * Starts or continues to count what a rewind would send from one queue of a group. The caller repeats it until the
+     * {@link Result.HistoryCounted} is complete. Returns {@link Result.Fenced} if too many counts are running.
+     *
+     * @param id negative, unlike the id of a rewind
+     */
+    record CountHistory(QueueName queue, long id, HistoryRange range) implements DeclarationCommand {
+        public CountHistory {
+            if (id >= 0) {
+                throw new IllegalArgumentException("the id of a count must be negative: " + id);
+            }
+        }
+
+        @Override
+        public CommandType type() {
+            return CommandType.COUNT_HISTORY;
+        }
+
+        @Override
+        public int formatMin() {
+            return FormatVersion.GROUP_HISTORY;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            queue.write(out);
+            range.write(out.i64(id));
+        }
+
+        static CountHistory read(ByteReader in) {
+            return new CountHistory(QueueName.read(in), in.i64(), HistoryRange.read(in));
         }
     }
 

@@ -2,6 +2,7 @@ package io.covey.bucket.command;
 
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.GroupSize;
+import io.covey.bucket.rewind.HistoryStatus;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import java.util.Comparator;
@@ -25,7 +26,19 @@ public record DeclaredGroupsQuery() implements RankedQuery<DeclaredGroupsQuery.I
             int connected,
             GroupSize size,
             long deadLetters,
-            long deadLetterBytes) {
+            long deadLetterBytes,
+            HistoryStatus history) {
+        /** Describes a group without a history. */
+        public Item(
+                String filter,
+                @Nullable GroupDeclaration declaration,
+                int members,
+                int connected,
+                GroupSize size,
+                long deadLetters,
+                long deadLetterBytes) {
+            this(filter, declaration, members, connected, size, deadLetters, deadLetterBytes, HistoryStatus.NONE);
+        }
 
         private Item plus(Item other) {
             return new Item(
@@ -35,24 +48,31 @@ public record DeclaredGroupsQuery() implements RankedQuery<DeclaredGroupsQuery.I
                     connected + other.connected,
                     size.plus(other.size),
                     deadLetters + other.deadLetters,
-                    deadLetterBytes + other.deadLetterBytes);
+                    deadLetterBytes + other.deadLetterBytes,
+                    declaration == null ? other.history : history);
         }
 
         public void write(ByteWriter out) {
             GroupDeclaration.write(declaration, out.string(filter));
             size.write(out.varInt(members).varInt(connected));
             out.varLong(deadLetters).varLong(deadLetterBytes);
+            if (declaration != null && declaration.history() != null) {
+                history.write(out);
+            }
         }
 
         public static Item read(ByteReader in) {
+            String filter = in.string();
+            GroupDeclaration declaration = GroupDeclaration.read(in);
             return new Item(
-                    in.string(),
-                    GroupDeclaration.read(in),
+                    filter,
+                    declaration,
                     in.varInt(),
                     in.varInt(),
                     GroupSize.read(in),
                     in.varLong(),
-                    in.varLong());
+                    in.varLong(),
+                    declaration == null || declaration.history() == null ? HistoryStatus.NONE : HistoryStatus.read(in));
         }
     }
 

@@ -6,6 +6,8 @@ import io.covey.bucket.model.GroupSize;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.SharedPolicy;
 import io.covey.bucket.model.UnknownFormatException;
+import io.covey.bucket.rewind.HistoryShare;
+import io.covey.bucket.rewind.HistoryStatus;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
@@ -37,8 +39,19 @@ public sealed interface GroupUpdate {
             SharedPolicy policy,
             boolean open,
             GroupSize others,
-            @Nullable GroupDeclaration declaration)
+            @Nullable GroupDeclaration declaration,
+            HistoryShare history)
             implements GroupUpdate {
+        /** Configures a part of a group without a history. */
+        public Configure(
+                QueueName part,
+                GroupLayout layout,
+                SharedPolicy policy,
+                boolean open,
+                GroupSize others,
+                @Nullable GroupDeclaration declaration) {
+            this(part, layout, policy, open, others, declaration, HistoryShare.NONE);
+        }
 
         /** Configures a part of a group that is not declared. */
         public Configure(QueueName part, GroupLayout layout, SharedPolicy policy, boolean open, GroupSize others) {
@@ -47,12 +60,16 @@ public sealed interface GroupUpdate {
 
         @Override
         public void write(ByteWriter out) {
-            part.write(out.u8(declaration == null ? 1 : 5));
+            boolean hasHistory = !history.equals(HistoryShare.NONE);
+            part.write(out.u8(declaration == null ? 1 : hasHistory ? 7 : 5));
             layout.write(out);
             policy.write(out);
             others.write(out.bool(open));
             if (declaration != null) {
                 GroupDeclaration.write(declaration, out);
+            }
+            if (hasHistory) {
+                history.write(out);
             }
         }
     }
@@ -74,7 +91,12 @@ public sealed interface GroupUpdate {
     }
 
     /** Reports the contents of a part to the group's home. */
-    record Size(QueueName part, GroupLayout layout, GroupSize size) implements GroupUpdate {
+    record Size(QueueName part, GroupLayout layout, GroupSize size, HistoryStatus history) implements GroupUpdate {
+        /** Reports a part without a history. */
+        public Size(QueueName part, GroupLayout layout, GroupSize size) {
+            this(part, layout, size, HistoryStatus.NONE);
+        }
+
         @Override
         public QueueName target() {
             return QueueName.ofGroup(part.name(), QueueName.HOME);
@@ -82,9 +104,13 @@ public sealed interface GroupUpdate {
 
         @Override
         public void write(ByteWriter out) {
-            part.write(out.u8(3));
+            boolean hasHistory = !history.equals(HistoryStatus.NONE);
+            part.write(out.u8(hasHistory ? 8 : 3));
             layout.write(out);
             size.write(out);
+            if (hasHistory) {
+                history.write(out);
+            }
         }
     }
 
@@ -118,18 +144,24 @@ public sealed interface GroupUpdate {
     static GroupUpdate read(ByteReader in) {
         int tag = in.u8();
         return switch (tag) {
-            case 1, 5 ->
+            case 1, 5, 7 ->
                 new Configure(
                         QueueName.read(in),
                         GroupLayout.read(in),
                         SharedPolicy.read(in),
                         in.bool(),
                         GroupSize.read(in),
-                        tag == 5 ? GroupDeclaration.read(in) : null);
+                        tag == 1 ? null : GroupDeclaration.read(in),
+                        tag == 7 ? HistoryShare.read(in) : HistoryShare.NONE);
             case 2, 6 -> new Delete(QueueName.read(in), tag == 6);
-            case 3 -> new Size(QueueName.read(in), GroupLayout.read(in), GroupSize.read(in));
+            case 3, 8 ->
+                new Size(
+                        QueueName.read(in),
+                        GroupLayout.read(in),
+                        GroupSize.read(in),
+                        tag == 8 ? HistoryStatus.read(in) : HistoryStatus.NONE);
             case 4 -> new Unlock(QueueName.read(in), ListCodec.read(in, EndedSession::read));
-            default -> throw new UnknownFormatException("a group update", tag, 6);
+            default -> throw new UnknownFormatException("a group update", tag, 8);
         };
     }
 }

@@ -653,6 +653,14 @@ public sealed interface Result {
         }
     }
 
+    /** The result of {@link DeclarationCommand.CountHistory}. */
+    record HistoryCounted(long messages, boolean complete) implements Result {
+        @Override
+        public ResultType type() {
+            return ResultType.HISTORY_COUNTED;
+        }
+    }
+
     /**
      * The result of a {@link MaintenanceCommand}. It is not cached, so a retried mutation returns a placeholder
      * instead, and the sender may issue the command again.

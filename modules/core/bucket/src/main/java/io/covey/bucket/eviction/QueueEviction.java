@@ -5,6 +5,7 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SpaceCommand;
 import io.covey.bucket.group.GroupBacklog;
 import io.covey.bucket.group.GroupTable;
+import io.covey.bucket.history.GroupHistory;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.session.DurableState;
@@ -50,7 +51,10 @@ public final class QueueEviction {
             QueueName name = evict.victims().get(i).queue();
             long bytes = Math.min(left, evict.victims().get(i).bytes());
             left -= bytes;
-            if (name.group()) {
+            if (name.isHistory()) {
+                GroupHistory history = groups.histories().find(name);
+                evicted += history == null ? 0 : history.stored().trim(bytes);
+            } else if (name.group()) {
                 evicted += counted(List.of(name.name()), fromGroup(name, bytes, cause, limit));
             } else if (name.isBroadcastLog()) {
                 evicted += counted(List.of(name.name()), fromLogs(name, bytes, cause, limit));

@@ -202,6 +202,7 @@ public final class TenantMaintenance {
                 .toList();
         offline.forEach(session -> sessions.deleteWithoutWill(store.wake(session), nowMillis));
         int deleted = offline.size() + groups.declarations().undeclareAll(tenant) + delayed.deleteOf(tenant, max);
+        deleted += (int) Math.min(Integer.MAX_VALUE / 2, groups.histories().purge(delete.tenant()));
         for (String prefix : tenant.prefixes()) {
             deleted += retained.deleteBelow(prefix, max);
         }

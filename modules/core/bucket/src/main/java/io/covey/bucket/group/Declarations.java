@@ -8,7 +8,7 @@ import io.covey.bucket.command.GroupDeadLetter;
 import io.covey.bucket.command.LoanTag;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.deduplication.DeduplicationTable;
-import io.covey.bucket.memory.RefCountedMessage;
+import io.covey.bucket.history.GroupHistory;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupClaim;
 import io.covey.bucket.model.GroupDeclaration;
@@ -16,6 +16,7 @@ import io.covey.bucket.model.GroupSize;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.replay.ReplayedFormat;
+import io.covey.bucket.rewind.Rewind;
 import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionState;
 import io.covey.protocol.Message;
@@ -90,6 +91,34 @@ public final class Declarations {
         groups.receiversChanged(group, false); // the operator has confirmed the deletion
     }
 
+    public Result rewind(DeclarationCommand.StartRewind start, long nowMillis) {
+        Group group = groups.homes.get(start.filter());
+        GroupHistory history = group == null ? null : group.queue.history();
+        if (group == null || history == null) {
+            return EmptyResults.FENCED;
+        }
+        Rewind next = start.rewind();
+        if (next.repeats(history.lastRewind())) { // [exactly once]
+            return EmptyResults.DONE;
+        }
+        if (next.id() <= history.lastRewind().id() || (group.historyStatus().running() && !next.isCancellation())) {
+            return EmptyResults.FENCED;
+        }
+        group.queue.rewind(next, nowMillis);
+        if (group.spread != null) {
+            group.spread.closeParts();
+        }
+        return EmptyResults.DONE;
+    }
+
+    public Result count(DeclarationCommand.CountHistory count, long nowMillis) {
+        GroupQueue queue = groups.queue(count.queue());
+        GroupHistory history = queue == null ? null : queue.history();
+        return history == null
+                ? new Result.HistoryCounted(0, true)
+                : history.count(count.id(), count.range(), nowMillis);
+    }
+
     /** Appends dead letters to the home queue, also in a spread group: they are out of order anyway. */
     public Result replay(DeclarationCommand.ReplayDeadLetters replay, long nowMillis) {
         Group group = groups.homes.get(replay.filter());
@@ -114,22 +143,13 @@ public final class Declarations {
         return new Result.Appended(List.of(), replay.letters().size(), expired, null);
     }
 
-    /** The group's maximum age and the delivery count start again. A Message Expiry Interval does not. */
     private @Nullable QuotaReason requeue(GroupQueue queue, GroupDeadLetter letter, long nowMillis) {
         Message old = letter.message();
         QuotaReason quotaReason = groups.context.memory().checkMessageQuota(QueueEntry.queueBytes(old, 1));
         if (quotaReason != null || !queue.admits(old, nowMillis)) {
             return quotaReason != null ? quotaReason : QuotaReason.QUEUE;
         }
-        Message message = new Message(
-                old.topic(),
-                old.payload(),
-                old.qos(),
-                old.retain(),
-                old.properties(),
-                nowMillis,
-                old.expiresAtMillis());
-        queue.waiting().append(Loan.entryOf(new RefCountedMessage(message), LoanTag.slot(letter.tag())), nowMillis);
+        queue.waiting().append(Loan.restarted(old, LoanTag.slot(letter.tag()), nowMillis), nowMillis);
         queue.touch();
         return null;
     }
@@ -143,7 +163,14 @@ public final class Declarations {
                 int connected =
                         (int) members.stream().filter(Membership::isConnected).count();
                 items.add(new DeclaredGroupsQuery.Item(
-                        group.filter(), group.queue.declaration(), members.size(), connected, group.size(), 0, 0));
+                        group.filter(),
+                        group.queue.declaration(),
+                        members.size(),
+                        connected,
+                        group.size(),
+                        0,
+                        0,
+                        group.historyStatus()));
             }
         }
         for (SessionState session : sinkQueues) {

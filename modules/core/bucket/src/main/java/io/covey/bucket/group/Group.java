@@ -14,6 +14,7 @@ import io.covey.bucket.model.SharedStrategy;
 import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueueEncoder;
 import io.covey.bucket.replay.ReplayedFormat;
+import io.covey.bucket.rewind.HistoryStatus;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
@@ -162,6 +163,11 @@ final class Group implements GroupHome {
                 remove(member);
             }
         }
+    }
+
+    /** Returns the status of the histories of all queues. */
+    HistoryStatus historyStatus() {
+        return spread == null || queue.history() == null ? queue.historyStatus() : spread.historyStatus();
     }
 
     boolean isDeclared() {

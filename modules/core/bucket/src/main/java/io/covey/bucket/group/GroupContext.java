@@ -3,6 +3,7 @@ package io.covey.bucket.group;
 import io.covey.bucket.command.GroupDeadLetter;
 import io.covey.bucket.command.GroupUpdate;
 import io.covey.bucket.command.OutboxEffect;
+import io.covey.bucket.history.Histories;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueName;
@@ -21,6 +22,7 @@ import java.util.Map;
 record GroupContext(
         MemoryAccount memory,
         SpillIndex spillIndex,
+        Histories histories,
         Outbox outbox,
         PendingGrants grants,
         ArrayDeque<GroupQueue> changed,

@@ -2,11 +2,13 @@ package io.covey.bucket.group;
 
 import io.covey.bucket.command.GroupUpdate;
 import io.covey.bucket.deduplication.DeduplicationTable;
+import io.covey.bucket.history.GroupHistory;
 import io.covey.bucket.model.GroupLayout;
 import io.covey.bucket.model.GroupSize;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueueEncoder;
+import io.covey.bucket.rewind.HistoryStatus;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 
@@ -20,6 +22,7 @@ final class GroupPart {
 
     private final GroupContext context;
     private GroupSize reported = GroupSize.EMPTY;
+    private HistoryStatus reportedHistory = HistoryStatus.NONE;
 
     /** The outbox number of the last report, or 0. */
     private long report;
@@ -31,19 +34,30 @@ final class GroupPart {
         this.context = context;
     }
 
-    void configure(GroupUpdate.Configure update) {
+    void configure(GroupUpdate.Configure update, long nowMillis) {
         queue.setDeclaration(update.declaration());
         queue.setPolicy(update.policy());
         queue.setOpen(update.open());
         queue.setOthers(update.others());
+        GroupHistory history = queue.history();
+        if (history != null) {
+            history.setOtherBytes(update.history().otherBytes());
+            queue.rewind(update.history().rewind(), nowMillis);
+        } else {
+            reportedHistory = HistoryStatus.NONE;
+        }
     }
 
     /** Reports the size to the group's home if it has changed. */
     void reportSize() {
         GroupSize size = queue.size();
-        if (queue.abandoned == null && !size.equals(reported) && !context.isPending(report)) {
+        HistoryStatus history = queue.historyStatus();
+        if (queue.abandoned == null
+                && !(size.equals(reported) && history.equals(reportedHistory))
+                && !context.isPending(report)) {
             reported = size;
-            report = context.send(new GroupUpdate.Size(queue.name(), layout, size));
+            reportedHistory = history;
+            report = context.send(new GroupUpdate.Size(queue.name(), layout, size, history));
         }
     }
 
@@ -51,6 +65,7 @@ final class GroupPart {
     void resetReport() {
         reported = GroupSize.EMPTY;
         report = 0;
+        reportedHistory = HistoryStatus.NONE;
     }
 
     void delete() {
@@ -65,6 +80,9 @@ final class GroupPart {
         reported.write(out);
         origins.writeSnapshot(out.varLong(report));
         queue.write(snapshot);
+        if (queue.history() != null) {
+            reportedHistory.write(out);
+        }
     }
 
     static GroupPart read(QueueDecoder snapshot, GroupContext context) {
@@ -74,6 +92,7 @@ final class GroupPart {
         part.report = in.varLong();
         part.origins.readSnapshot(in);
         part.queue.read(snapshot);
+        part.reportedHistory = part.queue.history() == null ? HistoryStatus.NONE : HistoryStatus.read(in);
         return part;
     }
 }

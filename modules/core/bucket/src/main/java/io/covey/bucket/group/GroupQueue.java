@@ -1,6 +1,7 @@
 package io.covey.bucket.group;
 
 import io.covey.bucket.command.LoanTag;
+import io.covey.bucket.history.GroupHistory;
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.GroupDeclaration;
@@ -15,6 +16,8 @@ import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueueEncoder;
 import io.covey.bucket.queue.QueuedMessage;
 import io.covey.bucket.replay.ReplayedFormat;
+import io.covey.bucket.rewind.HistoryStatus;
+import io.covey.bucket.rewind.Rewind;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Message;
@@ -37,6 +40,7 @@ final class GroupQueue implements GroupBacklog.Owner {
     // The flags of a snapshot.
     private static final int OPEN = 1;
     private static final int ABANDONED = 2;
+    private static final int HISTORY = 4;
 
     final QueueLoans loans;
 
@@ -47,6 +51,12 @@ final class GroupQueue implements GroupBacklog.Owner {
     private final GroupContext context;
     private final GroupBacklog waiting;
     private @Nullable GroupBacklog setAside;
+
+    /** Null unless the declaration has a history. */
+    private @Nullable GroupHistory history;
+
+    /** Null if {@link #history} is. */
+    private @Nullable RewoundMessages rewound;
 
     /** Whether a member may now accept a message that was set aside. */
     private boolean reviewing;
@@ -159,7 +169,55 @@ final class GroupQueue implements GroupBacklog.Owner {
         }
         loans.holders.all().forEach(holder -> holder.retries = retries());
         backlogs().forEach(GroupBacklog::rescheduleExpiry);
+        keepHistory(next == null ? null : next.history());
         touch();
+    }
+
+    /** Creates, changes or deletes the history. What a rewind has already read stays in the queue. */
+    private void keepHistory(GroupDeclaration.@Nullable History settings) {
+        if (settings != null && history != null) {
+            history.configure(settings);
+        } else if (settings != null) {
+            rewound = new RewoundMessages(this, context);
+            history = context.histories().open(name(), settings, rewound);
+        } else if (history != null && rewound != null) {
+            rewound.moveToBacklog();
+            context.histories().delete(history);
+            history = null;
+            rewound = null;
+        }
+    }
+
+    @Nullable
+    GroupHistory history() {
+        return history;
+    }
+
+    HistoryStatus historyStatus() {
+        return history == null ? HistoryStatus.NONE : history.status();
+    }
+
+    void rewind(Rewind next, long nowMillis) {
+        if (history != null) {
+            history.start(next, nowMillis);
+            touch();
+        }
+    }
+
+    /** Returns whether the backlog waits for a rewind. */
+    boolean isRewinding() {
+        return history != null && rewound != null && (history.isRewinding() || !rewound.isEmpty());
+    }
+
+    /** Returns the backlog that is lent next. */
+    GroupBacklog front() {
+        return rewound != null && isRewinding() ? rewound.backlog() : waiting;
+    }
+
+    void lent(QueuedMessage entry) {
+        if (history != null) {
+            history.lent(entry);
+        }
     }
 
     BucketLimits limits() {
@@ -229,6 +287,7 @@ final class GroupQueue implements GroupBacklog.Owner {
 
     GroupSize size() {
         GroupSize size = waiting.size(loans.count());
+        size = rewound == null ? size : size.plus(rewound.backlog().size(0));
         return setAside == null ? size : size.plus(setAside.size(0));
     }
 
@@ -288,13 +347,16 @@ final class GroupQueue implements GroupBacklog.Owner {
                 && limits.queueAdmits(0, 0, QueueEntry.queueBytes(message, 1))) {
             dropFirst(setAside, limits);
         }
-        waiting.append(Loan.entryOf(held, policy.strategy().queueSlot(publisher, message.topic())), nowMillis);
+        QueuedMessage entry = Loan.entryOf(held, policy.strategy().queueSlot(publisher, message.topic()));
+        if (waiting.append(entry, nowMillis) && history != null) {
+            history.record(entry, nowMillis);
+        }
         touch();
     }
 
     /** Puts a returned message at the front of the backlog that it came from. */
     void requeue(Loan loan) {
-        (loan.setAside ? setAside() : waiting).putFirst(waiting.markSent(loan.entry()));
+        (loan.setAside ? setAside() : front()).putFirst(waiting.markSent(loan.entry()));
         reviewing |= loan.setAside;
     }
 
@@ -323,6 +385,9 @@ final class GroupQueue implements GroupBacklog.Owner {
 
     private void assign(int lookahead, long nowMillis) {
         waiting.backlog().requestRead();
+        if (history != null && rewound != null && isRewinding()) {
+            assignRewound(history, rewound, nowMillis);
+        }
         if (!open || !loans.holders.hasCapacity() || waiting.awaitsReceipts()) {
             return;
         }
@@ -332,13 +397,28 @@ final class GroupQueue implements GroupBacklog.Owner {
                 setAside().backlog().requestRead();
                 reviewing = pass.run(setAside(), LOOKAHEAD);
             }
-            if (!reviewing || !keepsOrder()) {
+            if ((!reviewing || !keepsOrder()) && !isRewinding()) {
                 pass.run(waiting, lookahead);
             }
         }
         if (!policy.strategy().isOrdered()
-                && delayedAtFront(nowMillis) == waiting.backlog().size()) {
+                && (isRewinding()
+                        ? front().backlog().isEmpty()
+                        : delayedAtFront(nowMillis) == waiting.backlog().size())) {
             loans.requestRecalls(view().busy);
+        }
+    }
+
+    private void assignRewound(GroupHistory from, RewoundMessages messages, long nowMillis) {
+        from.feed(nowMillis);
+        while (open && loans.holders.hasCapacity() && !messages.isEmpty() && !(reviewing && keepsOrder())) {
+            new Assignment(this, context.outbox().admitsShared(), nowMillis).run(messages.backlog(), LOOKAHEAD);
+            if (!from.feed(nowMillis)) {
+                break;
+            }
+        }
+        if (!from.isRewinding() && messages.areAllBackingOff(nowMillis)) {
+            messages.moveToBacklog();
         }
     }
 
@@ -363,6 +443,7 @@ final class GroupQueue implements GroupBacklog.Owner {
     @Nullable
     BitSet pendingSlots(int scannedMax) {
         if (reviewing
+                || isRewinding()
                 || waiting.backlog().spilled() != null
                 || waiting.backlog().size() > scannedMax) {
             return null;
@@ -383,9 +464,12 @@ final class GroupQueue implements GroupBacklog.Owner {
                 backlog.expire(nowMillis);
             }
         }
+        if (history != null) {
+            history.tick(nowMillis);
+        }
         loans.tick(nowMillis);
         reportWaits(nowMillis);
-        if (loans.count() > 0 || !waiting.backlog().isEmpty() || reviewing || abandoned != null) {
+        if (loans.count() > 0 || !waiting.backlog().isEmpty() || reviewing || isRewinding() || abandoned != null) {
             touch();
         }
     }
@@ -394,6 +478,7 @@ final class GroupQueue implements GroupBacklog.Owner {
     private void reportWaits(long nowMillis) {
         long dueMillis = nowMillis - WAIT_REPORT_MILLIS;
         if (waitsReportedAtMillis > dueMillis
+                || isRewinding()
                 || waiting.backlog().isEmpty()
                 || waiting.backlog().oldestPublishedAtMillis() > dueMillis
                 || !loans.holders.hasCapacity()
@@ -411,7 +496,8 @@ final class GroupQueue implements GroupBacklog.Owner {
 
     /** Returns whether any message waits, or may return from a connection or a transfer. */
     boolean hasMessages() {
-        return backlogs().stream().anyMatch(each -> !each.backlog().isEmpty())
+        return !front().backlog().isEmpty()
+                || backlogs().stream().anyMatch(each -> !each.backlog().isEmpty())
                 || loans.holders.all().stream()
                         .flatMap(holder -> holder.loans.stream())
                         .anyMatch(loan -> loan.state != Loan.State.TRANSFERRED);
@@ -419,6 +505,7 @@ final class GroupQueue implements GroupBacklog.Owner {
 
     /** Stops lending, and starts to move the messages to the dead letters. */
     void abandon() {
+        keepHistory(null);
         if (abandoned == null) {
             abandoned = new AbandonedBacklog(this, context, 0);
             touch();
@@ -427,6 +514,7 @@ final class GroupQueue implements GroupBacklog.Owner {
 
     /** Drops and reports all messages, because no member is left to receive them. */
     void clear() {
+        keepHistory(null);
         abandoned = null;
         loans.clear();
         backlogs().forEach(GroupBacklog::clearWaiting);
@@ -442,13 +530,17 @@ final class GroupQueue implements GroupBacklog.Owner {
         policy.write(out);
         others.write(out);
         GroupDeclaration.write(declaration, out);
-        out.u8((open ? OPEN : 0) | (abandoned == null ? 0 : ABANDONED));
+        out.u8((open ? OPEN : 0) | (abandoned == null ? 0 : ABANDONED) | (history == null ? 0 : HISTORY));
         if (abandoned != null) {
             out.varLong(abandoned.lastLetter);
         }
         out.bool(reviewing).bool(selective).bool(setAside != null);
         backlogs().forEach(backlog -> backlog.backlog().write(snapshot));
         loans.holders.write(snapshot);
+        if (history != null && rewound != null) {
+            history.write(snapshot);
+            rewound.backlog().backlog().write(snapshot);
+        }
     }
 
     void read(QueueDecoder snapshot) {
@@ -466,6 +558,11 @@ final class GroupQueue implements GroupBacklog.Owner {
         }
         backlogs().forEach(backlog -> backlog.readWaiting(snapshot));
         loans.read(snapshot);
+        if ((flags & HISTORY) != 0) {
+            keepHistory(Objects.requireNonNull(declaration).history());
+            Objects.requireNonNull(history).read(snapshot);
+            Objects.requireNonNull(rewound).backlog().readWaiting(snapshot);
+        }
     }
 
     /** Messages that were set aside are spilled and evicted like those of a group without connections. */

@@ -228,7 +228,7 @@ public final class GroupQueueCommands {
         if (update instanceof GroupUpdate.Configure configure) {
             groups.parts
                     .computeIfAbsent(name, key -> new GroupPart(name, configure.layout(), context))
-                    .configure(configure);
+                    .configure(configure, nowMillis);
         } else if (update instanceof GroupUpdate.Size size) {
             Group group = groups.homes.get(name.name());
             if (group != null && group.spread != null) {

@@ -6,9 +6,13 @@ import io.covey.bucket.command.GroupUpdate.EndedSession;
 import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.LoanReport;
 import io.covey.bucket.deduplication.DeduplicationTable;
+import io.covey.bucket.history.GroupHistory;
 import io.covey.bucket.model.GroupLayout;
 import io.covey.bucket.model.GroupSize;
 import io.covey.bucket.model.QueueName;
+import io.covey.bucket.model.QueueOverflow;
+import io.covey.bucket.rewind.HistoryShare;
+import io.covey.bucket.rewind.HistoryStatus;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
@@ -40,6 +44,7 @@ final class GroupSpread {
     // The flags of a snapshot.
     private static final int SEALED = 1;
     private static final int HAS_ENDED = 2;
+    private static final int HAS_HISTORY = 4;
 
     final GroupLayout layout;
     private final GroupQueue home;
@@ -62,6 +67,8 @@ final class GroupSpread {
         private boolean open;
         private GroupSize size = GroupSize.EMPTY;
         private GroupSize others = GroupSize.EMPTY;
+        private HistoryStatus history = HistoryStatus.NONE;
+        private long otherHistoryBytes;
 
         // The last configuration, and the outbox number of the last update.
         private @Nullable GroupUpdate sent;
@@ -107,12 +114,30 @@ final class GroupSpread {
         for (int i = 0; i < parts.size(); i++) {
             PartState part = parts.get(i);
             GroupUpdate update = new GroupUpdate.Configure(
-                    nameOf(i), layout, home.policy(), part.open, part.others, home.declaration());
+                    nameOf(i), layout, home.policy(), part.open, part.others, home.declaration(), shareOf(part));
             if (!update.equals(part.sent) && !context.isPending(part.number)) {
                 part.sent = update;
                 part.number = context.send(update);
             }
         }
+    }
+
+    private HistoryShare shareOf(PartState part) {
+        GroupHistory history = home.history();
+        return history == null ? HistoryShare.NONE : new HistoryShare(part.otherHistoryBytes, history.lastRewind());
+    }
+
+    /** Makes the parts wait for a rewind of the home queue, whose history has the older messages of each key. */
+    void closeParts() {
+        parts.forEach(part -> part.open = false);
+    }
+
+    HistoryStatus historyStatus() {
+        HistoryStatus sum = home.historyStatus();
+        for (PartState part : parts) {
+            sum = sum.plus(part.history);
+        }
+        return sum;
     }
 
     private QueueName nameOf(int index) {
@@ -178,6 +203,7 @@ final class GroupSpread {
     void reported(GroupUpdate.Size report) {
         if (report.layout().equals(layout)) {
             parts.get(report.part().part() - 1).size = report.size();
+            parts.get(report.part().part() - 1).history = report.history();
         }
     }
 
@@ -202,9 +228,30 @@ final class GroupSpread {
         LimitShares shares = new LimitShares(sizes(), home.limits(), nowMillis);
         parts.forEach(part -> part.others = shares.othersOf(part.size));
         home.setOthers(shares.othersOf(home.size()));
+        divideHistory(nowMillis);
         unlockEnded();
         announce();
         home.touch();
+    }
+
+    private void divideHistory(long nowMillis) {
+        GroupHistory history = home.history();
+        if (history == null) {
+            parts.forEach(part -> {
+                part.history = HistoryStatus.NONE;
+                part.otherHistoryBytes = 0;
+            });
+            return;
+        }
+        GroupSize own = history.status().size();
+        LimitShares shares = new LimitShares(
+                Stream.concat(Stream.of(own), parts.stream().map(part -> part.history.size()))
+                        .toList(),
+                home.limits().withQueues(Integer.MAX_VALUE, history.bytesMax(), QueueOverflow.DROP_OLDEST),
+                nowMillis);
+        parts.forEach(part ->
+                part.otherHistoryBytes = shares.othersOf(part.history.size()).bytes());
+        history.setOtherBytes(shares.othersOf(own).bytes());
     }
 
     /** Sends all updates again, after a change of the partition count. */
@@ -212,6 +259,7 @@ final class GroupSpread {
         for (PartState part : parts) {
             part.sent = null;
             part.number = 0;
+            part.history = HistoryStatus.NONE;
             part.size = GroupSize.EMPTY;
         }
     }
@@ -239,7 +287,12 @@ final class GroupSpread {
                 part.sent.write(out);
             }
         }
-        out.u8((isSealed() ? SEALED : 0) | (ended.isEmpty() ? 0 : HAS_ENDED));
+        boolean hasHistory =
+                parts.stream().anyMatch(part -> !part.history.equals(HistoryStatus.NONE) || part.otherHistoryBytes > 0);
+        out.u8((isSealed() ? SEALED : 0) | (ended.isEmpty() ? 0 : HAS_ENDED) | (hasHistory ? HAS_HISTORY : 0));
+        if (hasHistory) {
+            parts.forEach(part -> part.history.write(out.varLong(part.otherHistoryBytes)));
+        }
         if (!ended.isEmpty()) {
             ListCodec.write(ended, EndedSession::write, out);
         }
@@ -259,6 +312,12 @@ final class GroupSpread {
             part.sent = in.bool() ? GroupUpdate.read(in) : null;
         }
         int flags = in.u8();
+        if ((flags & HAS_HISTORY) != 0) {
+            for (PartState part : spread.parts) {
+                part.otherHistoryBytes = in.varLong();
+                part.history = HistoryStatus.read(in);
+            }
+        }
         if ((flags & HAS_ENDED) != 0) {
             ListCodec.read(in, EndedSession::read).forEach(spread::addEnded);
         }

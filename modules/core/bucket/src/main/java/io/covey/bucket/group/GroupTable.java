@@ -4,6 +4,7 @@ import io.covey.bucket.command.GroupCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.deduplication.DeduplicationTable;
+import io.covey.bucket.history.Histories;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.QueueName;
@@ -48,6 +49,10 @@ public final class GroupTable {
 
     public Groups current() {
         return current;
+    }
+
+    public Histories histories() {
+        return current.histories();
     }
 
     public GroupQueueCommands queues() {

@@ -9,6 +9,7 @@ import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.deduplication.DeduplicationTable;
+import io.covey.bucket.history.Histories;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.FormatVersion;
@@ -66,8 +67,14 @@ public final class Groups {
             RouteCounts routes,
             Outbox outbox,
             DeduplicationTable origins) {
-        this.context =
-                new GroupContext(memory, spillIndex, outbox, new PendingGrants(), new ArrayDeque<>(), new HashMap<>());
+        this.context = new GroupContext(
+                memory,
+                spillIndex,
+                new Histories(memory, spillIndex),
+                outbox,
+                new PendingGrants(),
+                new ArrayDeque<>(),
+                new HashMap<>());
         this.routes = routes;
         this.origins = origins;
     }
@@ -76,11 +83,17 @@ public final class Groups {
         return homes.isEmpty() && parts.isEmpty();
     }
 
+    public Histories histories() {
+        return context.histories();
+    }
+
     boolean isIdle() {
         return parts.isEmpty()
                 && homes.values().stream()
-                        .allMatch(group ->
-                                group.spread == null && group.queue.loans.count() == 0 && group.queue.abandoned == null)
+                        .allMatch(group -> group.spread == null
+                                && group.queue.loans.count() == 0
+                                && !group.queue.isRewinding()
+                                && group.queue.abandoned == null)
                 && backlogs().allMatch(each -> each.backlog().isEmpty());
     }
 
@@ -292,7 +305,7 @@ public final class Groups {
             return;
         }
         for (int i = messages.size() - 1; i >= 0; i--) {
-            group.queue.waiting().requeue(messages.get(i));
+            group.queue.front().requeue(messages.get(i));
         }
         group.queue.touch();
     }

@@ -7,6 +7,7 @@ import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueueEncoder;
 import io.covey.bucket.queue.QueuedMessage;
 import io.covey.protocol.ByteReader;
+import io.covey.protocol.Message;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +79,19 @@ final class Loan {
     static QueuedMessage entryOf(RefCountedMessage held, int tag, long failedAtMillis) {
         int[] stored = {tag, (int) (failedAtMillis / TIME_RADIX), (int) (failedAtMillis % TIME_RADIX)};
         return new QueuedMessage(held, held.message().qos(), held.message().retain(), stored);
+    }
+
+    /** Returns an entry whose age and delivery count start again. A Message Expiry Interval does not. */
+    static QueuedMessage restarted(Message old, int slot, long nowMillis) {
+        Message message = new Message(
+                old.topic(),
+                old.payload(),
+                old.qos(),
+                old.retain(),
+                old.properties(),
+                nowMillis,
+                old.expiresAtMillis());
+        return entryOf(new RefCountedMessage(message), slot);
     }
 
     static boolean hasFailureTime(QueuedMessage entry) {

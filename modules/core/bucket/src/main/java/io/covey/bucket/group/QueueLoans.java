@@ -135,6 +135,7 @@ final class QueueLoans {
     /** Lends an entry, which the caller removes from its backlog. */
     void loan(LoanHolder holder, QueuedMessage entry, boolean setAside, boolean moreWaiting) {
         Loan loan = new Loan(holder.nextSequence++, entry, setAside);
+        queue.lent(entry);
         if (holder.loans.isEmpty()) {
             progressed(holder);
         }

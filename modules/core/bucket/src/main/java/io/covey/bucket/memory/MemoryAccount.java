@@ -50,6 +50,7 @@ public final class MemoryAccount {
     private final DeliveryAccount delivery = new DeliveryAccount();
     private final TenantLedger tenants = new TenantLedger();
     private @Nullable LongConsumer eviction;
+    private LongConsumer historyTrim = bytes -> {};
     private @Nullable QueueObserver observer;
     private final PayloadCounts payloads = new PayloadCounts();
     private @Nullable PayloadAccount account;
@@ -81,6 +82,11 @@ public final class MemoryAccount {
     /** Sets the function that evicts a number of bytes under memory pressure. */
     public void setEviction(LongConsumer queues) {
         eviction = queues;
+    }
+
+    /** Sets the function that frees a number of bytes of group histories, before the bucket rejects a message. */
+    public void setHistoryTrim(LongConsumer histories) {
+        historyTrim = histories;
     }
 
     /** Sets the owner's limits and memory pressure level for the next batch. */
@@ -215,6 +221,9 @@ public final class MemoryAccount {
             }
         } else if (pressure != MemoryPressure.ALL) {
             return QuotaReason.NODE;
+        }
+        if (bytes + added > limits.bucketBytesMax()) {
+            historyTrim.accept(bytes + added - limits.bucketBytesMax());
         }
         return bytes + added <= limits.bucketBytesMax() ? null : QuotaReason.BUCKET;
     }

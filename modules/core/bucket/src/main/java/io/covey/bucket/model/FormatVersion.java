@@ -70,6 +70,9 @@ public final class FormatVersion {
     /** A member that subscribes at QoS 0 leaves the backlog of its group to the others. */
     public static final int WITHHELD_BACKLOGS = 15;
 
+    /** A declared group can keep a history, and be rewound. */
+    public static final int GROUP_HISTORY = 15;
+
     /** A group reports that it has a later session of a joining client, and can forget that session's epoch. */
     public static final int LOST_MEMBERS = 15;
 

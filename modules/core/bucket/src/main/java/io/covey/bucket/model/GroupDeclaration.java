@@ -13,17 +13,46 @@ import org.jspecify.annotations.Nullable;
  * @param limits apply to the sum of the group's queues
  * @param overflow the policy for a full group, or null for the bucket's
  * @param retries null if a message is redelivered only after a disconnect, and any number of times
+ * @param history null if the group keeps none. Requires {@link FormatVersion#GROUP_HISTORY}
  */
 public record GroupDeclaration(
         String name,
         SharedPolicy policy,
         QueueLimits limits,
         @Nullable QueueOverflow overflow,
-        @Nullable Retries retries) {
+        @Nullable Retries retries,
+        @Nullable History history) {
 
     private static final String DEAD_LETTERS_PREFIX = SessionKind.SINK_QUEUE.clientId("$group:");
     private static final String BACKLOG_PREFIX = SessionKind.SINK_QUEUE.clientId("$backlog:");
     private static final String DEAD_LETTERS_SUFFIX = "/dead-letters";
+
+    // The flags of the encoding.
+    private static final int WITH_RETRIES = 1;
+    private static final int WITH_HISTORY = 2;
+
+    /** Declares a group without a history. */
+    public GroupDeclaration(
+            String name,
+            SharedPolicy policy,
+            QueueLimits limits,
+            @Nullable QueueOverflow overflow,
+            @Nullable Retries retries) {
+        this(name, policy, limits, overflow, retries, null);
+    }
+
+    /** How long, and up to which size in all its queues, a group keeps its messages for rewinds. */
+    public record History(long seconds, long bytesMax) {
+        public History {
+            if (seconds <= 0 || bytesMax <= 0) {
+                throw new IllegalArgumentException("the limits of a history must be positive");
+            }
+        }
+    }
+
+    public GroupDeclaration withHistory(@Nullable History kept) {
+        return new GroupDeclaration(name, policy, limits, overflow, retries, kept);
+    }
 
     /**
      * Bounds the deliveries of a message that members do not acknowledge.
@@ -113,9 +142,12 @@ public record GroupDeclaration(
             declaration.policy.write(out.string(declaration.name));
             declaration.limits.write(out);
             out.u8(declaration.overflow == null ? 0 : 1 + declaration.overflow.ordinal());
-            out.bool(declaration.retries != null);
+            out.u8((declaration.retries == null ? 0 : WITH_RETRIES) | (declaration.history == null ? 0 : WITH_HISTORY));
             if (declaration.retries != null) {
                 declaration.retries.write(out);
+            }
+            if (declaration.history != null) {
+                out.varLong(declaration.history.seconds).varLong(declaration.history.bytesMax);
             }
         }
         return out;
@@ -129,12 +161,14 @@ public record GroupDeclaration(
         SharedPolicy policy = SharedPolicy.read(in);
         QueueLimits limits = QueueLimits.read(in);
         int overflow = in.u8();
+        int flags = in.u8();
         return new GroupDeclaration(
                 name,
                 policy,
                 limits,
                 overflow == 0 ? null : QueueOverflow.of(overflow - 1),
-                in.bool() ? Retries.read(in) : null);
+                (flags & WITH_RETRIES) == 0 ? null : Retries.read(in),
+                (flags & WITH_HISTORY) == 0 ? null : new History(in.varLong(), in.varLong()));
     }
 
     /** Returns a warning if this declaration can reorder the backlog that was queued under an earlier one, otherwise null. */

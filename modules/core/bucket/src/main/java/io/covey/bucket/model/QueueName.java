@@ -21,6 +21,9 @@ public record QueueName(String name, boolean group, int part, boolean setAside) 
     private static final int BROADCAST_READER = 2;
     private static final int WITHHELD = 3;
 
+    /** Follows the filter in the name of a history. No filter contains U+0000 [MQTT-1.5.4-2]. */
+    private static final String HISTORY = "\0history";
+
     /** Names the queue of a session, or the home queue of a group. */
     public QueueName(String name, boolean group) {
         this(name, group, HOME, false);
@@ -28,6 +31,15 @@ public record QueueName(String name, boolean group, int part, boolean setAside) 
 
     public static QueueName ofGroup(String filter, int part) {
         return new QueueName(filter, true, part, false);
+    }
+
+    /** Names the history of this queue of a group. Limits and reports that go by a group's filter do not apply to it. */
+    public QueueName history() {
+        return ofGroup(name + HISTORY, part);
+    }
+
+    public boolean isHistory() {
+        return group && name.endsWith(HISTORY);
     }
 
     /** Names the broadcast logs of a filter. */
@@ -61,7 +73,8 @@ public record QueueName(String name, boolean group, int part, boolean setAside) 
 
     /** Returns the queue's partition. The parts of a group follow its home partition. */
     public int partition(int count) {
-        return group ? (Partitions.ofShared(name, count) + part) % count : Partitions.ofClient(name, count);
+        String filter = isHistory() ? name.substring(0, name.length() - HISTORY.length()) : name;
+        return group ? (Partitions.ofShared(filter, count) + part) % count : Partitions.ofClient(name, count);
     }
 
     /** Returns the name without control characters, which could forge log lines. */

@@ -82,7 +82,8 @@ public final class SpilledQueue extends UnorderedList.Element {
         return runs;
     }
 
-    EntryRing tail() {
+    /** Returns the newer entries in memory, which must not be modified. */
+    public EntryRing tail() {
         return tail;
     }
 

@@ -2,12 +2,14 @@ package io.covey.bucket.spill;
 
 import io.covey.bucket.group.GroupBacklog;
 import io.covey.bucket.group.GroupTable;
+import io.covey.bucket.history.HistoryQueue;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.queue.SpillableQueue;
+import io.covey.bucket.queue.SpilledQueue;
 import io.covey.bucket.session.DormantIndex;
 import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionState;
@@ -107,6 +109,33 @@ public final class QueueInventory {
             QueueName name, long offlineSinceMillis, SpillableQueue queue, long bytes, boolean evictable) {
         int messages = queue.backlog().sizeInMemory();
         return new Summary(name, offlineSinceMillis, messages, bytes, bytes, evictable && messages > 0, false, false);
+    }
+
+    /** Describes what the histories of groups have on disk, or else in memory. No other list includes them. */
+    public List<Summary> histories(boolean onDisk) {
+        return groups.histories().queues().stream()
+                .map(history -> onDisk
+                        ? summaryOnDisk(history)
+                        : summary(
+                                history.name(),
+                                Summary.GROUP_OFFLINE,
+                                history,
+                                history.backlog().headBytes(),
+                                true))
+                .filter(summary -> summary.queueBytes() > 0)
+                .toList();
+    }
+
+    private static Summary summaryOnDisk(HistoryQueue history) {
+        SpilledQueue spilled = history.backlog().spilled();
+        return spilled == null
+                ? new Summary(history.name(), Summary.GROUP_OFFLINE, 0, 0, 0)
+                : new Summary(
+                        history.name(),
+                        Summary.GROUP_OFFLINE,
+                        spilled.messages(),
+                        spilled.queueBytes(),
+                        spilled.diskBytes());
     }
 
     /** Returns the Topic Filters of a session. */

@@ -6,6 +6,7 @@ import io.covey.bucket.broadcast.BroadcastLog;
 import io.covey.bucket.broadcast.BroadcastReader;
 import io.covey.bucket.broadcast.LogStorage;
 import io.covey.bucket.chunk.Chunk;
+import io.covey.bucket.chunk.HistoryWindow;
 import io.covey.bucket.chunk.QueuePart;
 import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.MaintenanceCommand;
@@ -13,6 +14,8 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.eviction.QueueEviction;
 import io.covey.bucket.group.GroupBacklog;
 import io.covey.bucket.group.GroupTable;
+import io.covey.bucket.history.GroupHistory;
+import io.covey.bucket.history.HistoryQueue;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.DropReport;
@@ -201,6 +204,11 @@ public final class QueueSpiller {
                         group.name(), group.backlog(), !group.owner().isOffline()));
             }
         }
+        for (HistoryQueue history : groups.histories().queues()) {
+            if (history.backlog().sizeInMemory() > 0) {
+                candidates.add(new Candidate(history.name(), history.backlog(), false));
+            }
+        }
     }
 
     public Result pin(MaintenanceCommand.PinQueue pin, long nowMillis) {
@@ -227,7 +235,9 @@ public final class QueueSpiller {
             String name = part.queue().name();
             GroupBacklog group = part.queue().group() ? groups.backlog(part.queue()) : null;
             DurableState durable = part.queue().group() ? null : durable(name);
-            if (part.queue().isBroadcastLog()) {
+            if (part.queue().isHistory()) {
+                loadHistory(part, nowMillis);
+            } else if (part.queue().isBroadcastLog()) {
                 dropBroadcasts(part);
             } else if (part.queue().isBroadcastReader()) {
                 sessions.audiences().cache(part);
@@ -244,6 +254,16 @@ public final class QueueSpiller {
             }
         }
         return new Result.QueuesLoaded(consumers);
+    }
+
+    private void loadHistory(QueuePart part, long nowMillis) {
+        GroupHistory history = groups.histories().find(part.queue());
+        HistoryWindow.Progress progress = part.progress();
+        if (history != null && progress != null) {
+            history.loaded(part, progress, nowMillis);
+        } else if (history != null) {
+            apply(part, history.stored(), nowMillis);
+        }
     }
 
     private void dropBroadcasts(QueuePart part) {

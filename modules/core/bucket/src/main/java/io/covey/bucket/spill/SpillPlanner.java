@@ -6,6 +6,7 @@ import io.covey.bucket.chunk.QueueRead;
 import io.covey.bucket.chunk.RunFront;
 import io.covey.bucket.group.GroupBacklog;
 import io.covey.bucket.group.GroupTable;
+import io.covey.bucket.history.GroupHistory;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.QueueLimits;
@@ -210,7 +211,7 @@ public final class SpillPlanner {
         return index.referenced();
     }
 
-    /** Describes one slice of the queues with messages on disk. The first has all that are not dormant. */
+    /** Describes one slice of the queues on disk, without histories. The first has all that are not dormant. */
     public List<Summary> summaries(int slice) {
         SessionStore store = sessions.store();
         Stream<Summary> dormant = IntStream.range(slice * SUMMARIZED_MAX, (slice + 1) * SUMMARIZED_MAX)
@@ -218,7 +219,12 @@ public final class SpillPlanner {
                 .mapToObj(slot -> dormantSummary(store.peek(slot)));
         return slice > 0
                 ? dormant.toList()
-                : Stream.of(index.all().stream().map(this::summary), dormant, logs.summaries())
+                : Stream.of(
+                                index.all().stream()
+                                        .filter(queue -> !queue.name().isHistory())
+                                        .map(this::summary),
+                                dormant,
+                                logs.summaries())
                         .flatMap(each -> each)
                         .toList();
     }
@@ -416,6 +422,10 @@ public final class SpillPlanner {
 
     private @Nullable QueueRead frontRead(SpilledQueue spilled, Budget budget) {
         SpillableQueue queue = queueOf(spilled);
+        GroupHistory history = spilled.name().isHistory() ? groups.histories().find(spilled.name()) : null;
+        if (history != null && queue.excess(memoryAccount.limits()).isEmpty()) {
+            return history.nextRead(budget.bytesMax, timeMillis.getAsLong());
+        }
         long keepBytes = 0;
         if (offlineSince(spilled) == Summary.CONNECTED) {
             index.consumed().add(spilled);
@@ -528,7 +538,9 @@ public final class SpillPlanner {
 
     private long offlineSince(SpilledQueue queue) {
         if (queue.name().group()) {
-            return group(queue.name()).owner().isOffline() ? Summary.GROUP_OFFLINE : Summary.CONNECTED;
+            return queue.name().isHistory() || group(queue.name()).owner().isOffline()
+                    ? Summary.GROUP_OFFLINE
+                    : Summary.CONNECTED;
         }
         SessionState session = session(queue.name());
         return session.owner() == null ? session.disconnectedAtMillis() : Summary.CONNECTED;
@@ -539,6 +551,10 @@ public final class SpillPlanner {
     }
 
     private @Nullable SpillableQueue find(QueueName name) {
+        if (name.isHistory()) {
+            GroupHistory history = groups.histories().find(name);
+            return history == null ? null : history.stored();
+        }
         if (name.group()) {
             return groups.backlog(name);
         }

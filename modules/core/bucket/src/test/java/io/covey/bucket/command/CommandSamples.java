@@ -1,5 +1,6 @@
 package io.covey.bucket.command;
 
+import io.covey.bucket.chunk.HistoryWindow;
 import io.covey.bucket.chunk.QueuePart;
 import io.covey.bucket.chunk.RunFront;
 import io.covey.bucket.chunk.RunId;
@@ -9,10 +10,16 @@ import io.covey.bucket.command.Command.StoreRetained.OnRejection;
 import io.covey.bucket.model.DelayedKey;
 import io.covey.bucket.model.DelayedMessage;
 import io.covey.bucket.model.GroupClaim;
+import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.Will;
 import io.covey.bucket.model.event.ClientEvent;
+import io.covey.bucket.rewind.HistoryRange;
+import io.covey.bucket.rewind.HistoryShare;
+import io.covey.bucket.rewind.HistoryStatus;
+import io.covey.bucket.rewind.Rewind;
+import io.covey.bucket.tenant.TenantSizes;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
@@ -180,6 +187,35 @@ final class CommandSamples extends Samples<Command> {
         add(new DeclarationCommand.Undeclare(GROUP, true));
         add(new DeclarationCommand.StoreDeadLetter(new OutboxEffect.StoreDeadLetter(QUEUE, letter, 302, true), ORIGIN));
         add(new DeclarationCommand.ReplayDeadLetters(GROUP, "s", 302, List.of(letter, letter)));
+        Rewind rewind = new Rewind(301, new HistoryRange(302, 303, "a/#"), 304);
+        GroupDeclaration withHistory = DECLARATION.withHistory(new GroupDeclaration.History(305, 306));
+        add(new DeclarationCommand.StartRewind(GROUP, rewind));
+        add(new DeclarationCommand.CountHistory(QUEUE, -301, rewind.range()));
+        add("history", new DeclarationCommand.Declare(GROUP, withHistory, 307));
+        add(
+                "history",
+                new GroupCommand.Update(
+                        new GroupUpdate.Configure(
+                                QUEUE, LAYOUT, POLICY, false, SIZE, withHistory, new HistoryShare(307, rewind)),
+                        301));
+        add(
+                "history-size",
+                new GroupCommand.Update(
+                        new GroupUpdate.Size(QUEUE, LAYOUT, SIZE, new HistoryStatus(SIZE, rewind, 305, 306, true)),
+                        301));
+        add(
+                "history",
+                new MaintenanceCommand.LoadSpilled(List.of(new QueuePart(
+                        QUEUE.history(),
+                        new RunId(301, 302),
+                        303,
+                        List.of(),
+                        List.of(),
+                        RunSize.ZERO,
+                        RunFront.unknown(304),
+                        false,
+                        TenantSizes.NONE,
+                        new HistoryWindow.Progress(-305, 306, 307, 308, 309)))));
         GroupDeadLetter named = new GroupDeadLetter(301, GroupDeadLetter.Cause.STOPPED, "w", message);
         add("member", new DeclarationCommand.ReplayDeadLetters(GROUP, "s", 302, List.of(named, letter)));
     }

@@ -4,11 +4,14 @@ import io.covey.bucket.chunk.SpilledEntry;
 import io.covey.bucket.model.DelayedKey;
 import io.covey.bucket.model.DelayedMessage;
 import io.covey.bucket.model.DeliveryWait;
+import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SharedStrategy;
 import io.covey.bucket.model.event.ClientEvent;
+import io.covey.bucket.rewind.HistoryStatus;
+import io.covey.bucket.rewind.Rewind;
 import io.covey.bucket.share.Activity;
 import io.covey.bucket.share.QueueSize;
 import io.covey.bucket.tenant.DeferralPath;
@@ -217,5 +220,19 @@ final class ResultSamples extends Samples<Result> {
                         new DelayedQuery.Item(new DelayedKey(302, 303), "c", "t", 2, true, 304, 305),
                         new GroupQueuesQuery.Queue(2, home, SIZE, 303, members),
                         new DeclaredGroupsQuery.Item(GROUP, DECLARATION, 302, 303, SIZE, 304, 305))));
+        add(new Result.HistoryCounted(301, true));
+        add(
+                "history",
+                new Result.Ranked(
+                        1,
+                        List.of(new DeclaredGroupsQuery.Item(
+                                GROUP,
+                                DECLARATION.withHistory(new GroupDeclaration.History(301, 302)),
+                                303,
+                                304,
+                                SIZE,
+                                305,
+                                306,
+                                new HistoryStatus(SIZE, Rewind.NONE, 307, 308, true)))));
     }
 }

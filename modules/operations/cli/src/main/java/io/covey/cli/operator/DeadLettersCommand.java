@@ -109,10 +109,10 @@ public final class DeadLettersCommand extends OperatorCommand {
             return countActions(false);
         }
 
-        /** @param deletesGroup whether the command has another action that uses {@link #confirm} */
-        long countActions(boolean deletesGroup) {
+        /** @param hasOtherAction whether the command has another action that uses {@link #confirm} */
+        long countActions(boolean hasOtherAction) {
             confirm.requireAction(
-                    deletesGroup || purge || purgedTenant != null, "an action that deletes, such as --purge");
+                    hasOtherAction || purge || purgedTenant != null, "an action that deletes, such as --purge");
             if (limit != null && !list && !replay) {
                 throw new ConfigurationException("--limit applies only to --dead-letters and --replay");
             }

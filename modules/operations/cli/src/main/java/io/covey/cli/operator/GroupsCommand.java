@@ -12,10 +12,12 @@ import io.covey.api.GroupsApi.GroupDeleted;
 import io.covey.api.GroupsApi.GroupDeletion;
 import io.covey.api.GroupsApi.GroupPath;
 import io.covey.api.binding.ApiJson;
+import io.covey.cli.groups.RewindOptions;
 import io.covey.cli.rest.ApiResponse;
 import io.covey.cli.rest.ConfirmOptions.Outcome;
 import io.covey.cli.terminal.Table;
 import io.covey.config.ConfigurationException;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,8 +31,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "groups",
         description = {
-            "Lists, declares or deletes the groups that collect messages without members, or handles their dead letters.",
-            "Example: covey groups declare jobs --filter 'jobs/#' --ack-timeout 30s --max-deliveries 5"
+            "Lists, declares, rewinds or deletes the groups that collect messages without members, or handles their dead letters.",
+            "Example: covey groups declare jobs --filter 'jobs/#' --ack-timeout 30s --max-deliveries 5",
+            "Example: covey groups jobs --rewind 1h --dry-run"
         })
 public final class GroupsCommand extends AdminCommand {
 
@@ -46,11 +49,14 @@ public final class GroupsCommand extends AdminCommand {
     @Nullable
     String second;
 
-    @Option(names = "--force", description = "confirm the deletion of the group's messages and dead letters")
+    @Option(names = "--force", description = "confirm the deletion of the group's messages, dead letters and history")
     boolean force;
 
     @Mixin
     DeadLettersCommand.Options deadLetters = new DeadLettersCommand.Options();
+
+    @Mixin
+    RewindOptions rewind = new RewindOptions();
 
     private final Map<String, String> settings = new LinkedHashMap<>();
 
@@ -59,7 +65,7 @@ public final class GroupsCommand extends AdminCommand {
             names = "--filter",
             order = 1,
             paramLabel = "FILTER",
-            description = "the Topic Filter whose messages the group collects")
+            description = "the Topic Filter whose messages the group collects, or with --rewind, delivers again")
     void filter(String value) {
         settings.put("filter", value);
     }
@@ -160,20 +166,39 @@ public final class GroupsCommand extends AdminCommand {
         settings.put("max-retry-delay", value);
     }
 
+    @Option(
+            names = "--history",
+            order = 14,
+            paramLabel = "DURATION",
+            description = "how long to keep messages for --rewind, such as 7d")
+    void history(String value) {
+        settings.put("history", value);
+    }
+
+    @Option(names = "--history-bytes", order = 15, paramLabel = "SIZE", description = "the maximum size of the history")
+    void historyBytes(String value) {
+        settings.put("history-bytes", value);
+    }
+
     @Override
     public Integer call() throws InterruptedException {
         String action = second == null ? "" : String.valueOf(first);
         String name = second == null ? first : second;
-        long letterActions = deadLetters.countActions(action.equals("delete"));
+        long letterActions = deadLetters.countActions(action.equals("delete") || rewind.rewinds());
+        int rewindActions = rewind.countActions();
+        String rewoundFilter = rewind.rewinds() ? settings.remove("filter") : null;
         if (!List.of("", "declare", "delete").contains(action)
-                || letterActions > (action.isEmpty() && name != null ? 1 : 0)
+                || letterActions + rewindActions > (action.isEmpty() && name != null ? 1 : 0)
                 || (!settings.isEmpty() && !action.equals("declare"))
                 || (force && !action.equals("delete"))) {
             throw new ConfigurationException("expected `declare NAME` with settings, `delete NAME [--force]`, or a"
-                    + " NAME with at most one of --dead-letters, --replay and --purge");
+                    + " NAME with at most one of --rewind, --cancel-rewind, --dead-letters, --replay and --purge");
         }
         if (name == null) {
             return list(client().send(GroupsApi.LIST));
+        }
+        if (rewindActions > 0) {
+            return rewind.run(client(), deadLetters.confirm, name, rewoundFilter, json());
         }
         return switch (action) {
             case "declare" -> declare(name);
@@ -197,12 +222,20 @@ public final class GroupsCommand extends AdminCommand {
         if (groups.stream().anyMatch(group -> group.tenant() != null)) {
             table = table.column("TENANT", DeclaredGroupView::tenant);
         }
-        return table.column("SUBSCRIPTION", DeclaredGroupView::subscription)
+        table = table.column("SUBSCRIPTION", DeclaredGroupView::subscription)
                 .column("CONNECTED", DeclaredGroupView::connected)
                 .column("QUEUED", DeclaredGroupView::queued)
                 .column("UNACKNOWLEDGED", DeclaredGroupView::leased)
                 .column("LAG SECONDS", DeclaredGroupView::lagSeconds)
                 .column("DEAD LETTERS", DeclaredGroupView::deadLetters);
+        return groups.stream().allMatch(group -> group.history() == null)
+                ? table
+                : table.column("HISTORY SINCE", GroupsCommand::historySince);
+    }
+
+    private static @Nullable Instant historySince(DeclaredGroupView group) {
+        Instant oldest = group.history() == null ? null : group.history().oldest();
+        return oldest == null ? null : RewindOptions.seconds(oldest);
     }
 
     private static void printWarnings(DeclaredGroupView group) {
@@ -223,6 +256,10 @@ public final class GroupsCommand extends AdminCommand {
             System.out.println();
             ApiJson.toJson(response.value().settings())
                     .forEach(field -> System.out.printf("  %-21s %s%n", field.getKey(), field.getValue()));
+            if (response.value().history() != null) {
+                System.out.println();
+                RewindOptions.print(response.value().history());
+            }
         }
         printWarnings(response.value());
         return 0;

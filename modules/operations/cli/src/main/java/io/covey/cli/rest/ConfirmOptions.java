@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -140,12 +141,20 @@ public final class ConfirmOptions {
     /** Like {@link #send}, but first previews an unconfirmed request, so that it runs in slices and reports its progress. */
     public <Q, R> Outcome<R> sendInSlices(ManagementClient client, Endpoint<Q, R> endpoint, Request<Q> request)
             throws InterruptedException {
-        if (!confirmation().equals(Confirmation.NONE)) {
+        return sendAfterPreview(client, endpoint, request, preview -> {});
+    }
+
+    /** Like {@link #sendInSlices}, and passes the preview to the caller before anything changes, also in a dry run. */
+    public <Q, R> Outcome<R> sendAfterPreview(
+            ManagementClient client, Endpoint<Q, R> endpoint, Request<Q> request, Consumer<Outcome<R>> previewed)
+            throws InterruptedException {
+        if (confirmation().confirm() != null) {
             return send(client, endpoint, request);
         }
         Outcome<R> preview = follow(client, endpoint, request, Confirmation.DRY_RUN, false);
+        previewed.accept(preview);
         String confirm = preview.token();
-        return confirm == null ? preview : follow(client, endpoint, request, Confirmation.of(confirm), true);
+        return confirm == null || dryRun ? preview : follow(client, endpoint, request, Confirmation.of(confirm), true);
     }
 
     /** Sends a request as the options say, and continues it to its last slice. */

@@ -31,6 +31,11 @@ public final class TimeArgument {
 
     private TimeArgument() {}
 
+    /** Returns whether {@link #instant} takes this time as an age. */
+    public static boolean isAge(String time) {
+        return time.strip().matches("\\d+[smhd]");
+    }
+
     public static long seconds(String option, String time) {
         Matcher parts = TIME.matcher(time.strip().toLowerCase(Locale.ROOT));
         if (!parts.matches()) {
@@ -49,7 +54,7 @@ public final class TimeArgument {
     /** Parses a date with an optional time and offset, or a duration before now. The default zone is the local one. */
     public static Instant instant(String option, String time) {
         String text = time.strip();
-        if (text.matches("\\d+[smhd]")) {
+        if (isAge(text)) {
             return Instant.now().minusSeconds(seconds(option, text));
         }
         try {

@@ -97,6 +97,7 @@ public final class DashboardFiles {
             "messages/delayed.js",
             "messages/group.js",
             "messages/group-drops.js",
+            "messages/group-rewind.js",
             "messages/messages.js",
             "messages/payload.js",
             "messages/payload-format.js",

@@ -91,7 +91,7 @@ final class GroupDeletions {
                 .compose(group -> requireNotInFiles(group, true)
                         .compose(silent -> measure(group)
                                 .compose(contents -> removal.isDryRun()
-                                        ? Future.succeededFuture(preview(contents, silent, removal))
+                                        ? Future.succeededFuture(preview(group, contents, silent, removal))
                                         : delete(request, group, contents, removal, reply))))
                 .onComplete(reply::send, removal::fail);
     }
@@ -130,6 +130,12 @@ final class GroupDeletions {
                     CONFLICT,
                     "the group has " + contents.messages() + " messages and " + contents.deadLetters()
                             + " dead letters; confirm their deletion with force=true, or --force");
+        } else if (!request.force() && group.measured().history().size().messages() > 0) {
+            throw new ApiException(
+                    CONFLICT,
+                    "the group has a history of "
+                            + group.measured().history().size().messages()
+                            + " messages; confirm its deletion with force=true, or --force");
         }
         // The group keeps collecting while all nodes change their configuration, so it is measured again.
         return resetOverrides(group, reply)
@@ -141,7 +147,7 @@ final class GroupDeletions {
                                 throw hasGrown();
                             }
                             return remove(group, latest, allowed.forces(), removal.counts())
-                                    .map(removed -> result(latest, missing, removal));
+                                    .map(removed -> result(group, latest, missing, removal));
                         }));
     }
 
@@ -168,12 +174,21 @@ final class GroupDeletions {
         counts.add(Effect.DEAD_LETTERS, contents.deadLetters());
     }
 
-    private static GroupDeleted preview(Contents contents, Missing missing, Removal removal) {
+    /** The history is not a part of the {@link Contents}, because it grows also while the members keep up. */
+    private static void countHistory(DeclaredGroup group, Counts counts) {
+        if (group.declaration().history() != null) {
+            counts.add(Effect.HISTORY, group.measured().history().size().messages());
+        }
+    }
+
+    private static GroupDeleted preview(DeclaredGroup group, Contents contents, Missing missing, Removal removal) {
         count(contents, removal.counts());
+        countHistory(group, removal.counts());
         return response(contents, missing, removal);
     }
 
-    private static GroupDeleted result(Contents contents, Missing missing, Removal removal) {
+    private static GroupDeleted result(DeclaredGroup group, Contents contents, Missing missing, Removal removal) {
+        countHistory(group, removal.counts());
         removal.counts().add(Effect.GROUPS, 1);
         removal.counts().add(Effect.MESSAGES, contents.members() == 0 ? contents.messages() : 0);
         return response(contents, missing, removal);

@@ -13,6 +13,7 @@ import io.covey.api.Missing;
 import io.covey.broker.declared.DeclaredGroup;
 import io.covey.broker.query.QueryPage;
 import io.covey.bucket.command.DeclaredGroupsQuery;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.config.Configuration;
 import io.covey.config.Key;
@@ -52,6 +53,7 @@ public final class GroupRoutes implements Routes {
     private final Supplier<Configuration> configuration;
     final GroupDirectory groups;
     private final GroupDeletions deletions;
+    private final RewindRoutes rewinds;
     private final @Nullable OverrideRoutes settings;
 
     /**
@@ -69,6 +71,7 @@ public final class GroupRoutes implements Routes {
         this.configuration = configuration;
         this.settings = settings;
         this.groups = new GroupDirectory(vertx, broker, configured);
+        this.rewinds = new RewindRoutes(broker, groups);
         this.deletions = new GroupDeletions(vertx, broker, clusterRpc, configuration, groups, settings);
     }
 
@@ -77,6 +80,8 @@ public final class GroupRoutes implements Routes {
         ApiRouter api = new ApiRouter(router)
                 .on(GroupsApi.LIST, this::list)
                 .on(GroupsApi.SHOW, this::show)
+                .on(GroupsApi.REWIND, rewinds::rewind)
+                .on(GroupsApi.CANCEL_REWIND, rewinds::cancel)
                 .on(GroupsApi.DELETE, deletions::delete);
         OverrideRoutes changeable = settings;
         if (changeable != null) {
@@ -122,17 +127,21 @@ public final class GroupRoutes implements Routes {
                 measured.size().lent(),
                 group.lagMillis(broker.operatorLoop().clusterMillis()) / 1_000,
                 measured.deadLetters(),
-                group.areDeadLettersFull());
+                group.areDeadLettersFull(),
+                RewindRoutes.view(group, broker.operatorLoop().clusterMillis()));
     }
 
     private static GroupSettings view(GroupDeclaration declaration) {
         GroupDeclaration.Retries retries = declaration.retries();
+        GroupDeclaration.History history = declaration.history();
         return new GroupSettings(
                 label(declaration.policy().strategy()),
                 declaration.limits().messagesMax(),
                 declaration.limits().bytesMax(),
                 declaration.overflow() == null ? Declared.INHERITED : label(declaration.overflow()),
                 declaration.limits().secondsMax(),
+                history == null ? 0 : history.seconds(),
+                history == null ? 0 : history.bytesMax(),
                 retries == null
                         ? new GroupRetries(0, 0, 0, 0)
                         : new GroupRetries(
@@ -158,6 +167,12 @@ public final class GroupRoutes implements Routes {
         Map<String, String> changes = new TreeMap<>();
         request.values().forEach((key, value) -> changes.put(Declared.SECTION + "." + name + "." + key, value));
         checkIdentity(name, changes);
+        if (!changes.getOrDefault(Declared.HISTORY.named(name).name(), "0").matches("\\s*0*\\s*[a-z]*\\s*")
+                && broker.requireServing().state().members().formatVersion() < FormatVersion.GROUP_HISTORY) {
+            throw new ApiException(
+                    CONFLICT,
+                    "a history needs format version " + FormatVersion.GROUP_HISTORY + "; complete the upgrade");
+        }
         AuditLog.setWhat(reply.context(), "declares the group " + name);
         groups.list()
                 .andThen(before -> {

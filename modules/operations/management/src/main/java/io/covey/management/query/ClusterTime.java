@@ -36,6 +36,22 @@ public final class ClusterTime {
         return Instant.ofEpochMilli(millis + history.get().offsetAt(millis, wallMillis - nowMillis));
     }
 
+    /** Returns the first cluster time that {@link #toInstant} converts to this instant or a later one. */
+    public static long fromInstant(Instant instant, long nowMillis) {
+        long wallMillis = System.currentTimeMillis();
+        long low = 0;
+        long high = nowMillis + wallMillis;
+        while (low < high) { // the offset depends on the result
+            long middle = (low + high) / 2;
+            if (toInstant(middle, nowMillis, wallMillis).isBefore(instant)) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
     /** Converts a timestamp that is negative if the event has not happened. */
     public static @Nullable Instant toInstantOrNull(long millis, long nowMillis) {
         return millis < 0 ? null : toInstant(millis, nowMillis);

@@ -100,7 +100,15 @@ public final class GroupReader {
                         configuration.get(Declared.MAX_BYTES.named(name)),
                         configuration.seconds(Declared.MAX_AGE.named(name))),
                 overflow.equals(Declared.INHERITED) ? null : LimitReader.overflow(overflow),
-                retries(configuration, name));
+                retries(configuration, name),
+                history(configuration, name));
+    }
+
+    private static GroupDeclaration.@Nullable History history(Configuration configuration, String name) {
+        long seconds = configuration.seconds(Declared.HISTORY.named(name));
+        return seconds == 0
+                ? null
+                : new GroupDeclaration.History(seconds, configuration.get(Declared.HISTORY_BYTES.named(name)));
     }
 
     private static GroupDeclaration.@Nullable Retries retries(Configuration configuration, String name) {

@@ -7,6 +7,7 @@ import static io.covey.benchmarks.feature.Timing.Via.MQTT;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntFunction;
 
 /** Times subscriptions, their sessions, and Shared Subscriptions. */
@@ -25,6 +26,43 @@ final class SubscriptionFeatures {
                 manyGroups(bench, broker, count);
             }
         });
+        bench.onCovey(
+                Map.of("groups.plain.filter", "plain/#", "groups.kept.filter", "kept/#", "groups.kept.history", "7d"),
+                node -> history(bench, node));
+    }
+
+    /** Compares a group with a history with one without, and then rewinds it. */
+    private static void history(Bench bench, Broker node) throws IOException {
+        String baseline = "stream to a declared group";
+        String rewind = "/groups/kept/rewind?from=1d";
+        try (BlockingClient worker =
+                        node.client("worker").subscribe("$share/plain/plain/#").subscribe("$share/kept/kept/#");
+                BlockingClient publisher = node.client("publisher")) {
+            MessageFeatures.stream(
+                    bench.time(node, MQTT, baseline, 1), publisher, worker, i -> message("plain/1", PAYLOAD, false));
+            MessageFeatures.stream(
+                    bench.time(node, MQTT, baseline + " with a history", 1).against(MQTT.of(baseline)),
+                    publisher,
+                    worker,
+                    i -> message("kept/1", PAYLOAD, false));
+            for (int count : new int[] {2_000, 50_000}) {
+                String filter = "&filter=kept/" + count;
+                publisher.publish(count, i -> message("kept/" + count, PAYLOAD, false));
+                worker.receive(count);
+                bench.time(node, Timing.Via.REST, "preview a rewind, by messages", count)
+                        .repeat(run -> node.rest().call("POST", rewind + filter + "&dryRun=true", Map.of()));
+                bench.time(node, Timing.Via.REST, "rewind and consume, per message", count)
+                        .per(count)
+                        .once(run -> {
+                            node.rest().call("POST", rewind + filter, Map.of());
+                            worker.receive(count);
+                        });
+                Bench.await(
+                        "the rewind has ended",
+                        30,
+                        () -> !node.rest().get("/groups/kept").encode().contains("running"));
+            }
+        }
     }
 
     private static void manyFilters(Bench bench, Broker broker, int count) throws IOException {

@@ -11,6 +11,7 @@ import io.covey.it.NodeProcess;
 import io.covey.it.Packet;
 import io.covey.it.SharedNode;
 import io.covey.it.Wire;
+import io.covey.it.group.GroupClients;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -55,6 +56,30 @@ class DashboardGroupsTest {
             browser.named("Close").click();
             browser.awaitText("No group is declared");
             assertThat(browser.complaints()).isEmpty();
+        }
+    }
+
+    @Test
+    void rewindsAGroupAfterShowingItsCount(NodeProcess node) throws Exception {
+        ExternalTools.require("chromium", "chromedriver");
+        node.put("/api/v1/groups/orders", "{\"filter\": \"orders/#\", \"history\": \"7d\"}");
+        try (DashboardBrowser browser = DashboardBrowser.open(node.managementPort(), "en-US");
+                Wire worker = GroupClients.connect(node, Mqtt.V5, "worker").subscribe("$share/orders/orders/#", 1)) {
+            node.post("/api/v1/publish", "{\"topic\": \"orders/1\", \"payload\": \"first\", \"qos\": 1}");
+            assertThat(GroupClients.work(worker, 1)).containsExactly("first");
+            browser.go("declared");
+            browser.awaitText("since ");
+            browser.named("Rewind").click();
+            browser.type("From", "1h");
+            browser.named("Count the messages").click();
+            browser.awaitText("1 message");
+            worker.quiet();
+            confirm(browser, "Deliver again");
+
+            assertThat(GroupClients.work(worker, 1)).containsExactly("first");
+            assertThat(browser.complaints()).isEmpty();
+        } finally {
+            node.delete("/api/v1/groups/orders?force=true");
         }
     }
 

@@ -13,6 +13,7 @@ enum SoakAction {
     MOVE(SoakClientActions::move),
     REDEPLOY(SoakGroupActions::redeploy),
     REVOKE(SoakGroupActions::revoke),
+    REWIND(SoakRewinds::rewindThroughAKill),
     SINK_OUTAGE(SoakClientActions::stopSinkTargets),
     PGBOUNCER(SoakSinkActions::togglePooler),
     DATABASE_FAILOVER(site -> site.targets.failOver()),

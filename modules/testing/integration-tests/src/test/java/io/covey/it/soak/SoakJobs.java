@@ -19,6 +19,7 @@ final class SoakJobs {
     static final List<String> SETTINGS = List.of(
             "groups.tasks.share=hash-client-id",
             "groups.tasks.filter=tasks/#",
+            "groups.tasks.history=1m",
             "groups.retried.filter=reports/#",
             "groups.retried.ack-timeout=2",
             "groups.retried.max-deliveries=" + DELIVERIES_MAX);

@@ -98,6 +98,9 @@ public enum Tampering {
     DEAD_LETTER_LOST,
     /** The backlog of a group without members is confirmed as dead letters without being stored. */
     BACKLOG_LOST,
+
+    /** A rewind leaves out most topics. */
+    REWIND_SHORTENED,
     /** A group counts every interrupted delivery as a failure of its message. */
     NEIGHBOURS_BLAMED,
     /** A session that is created in advance lacks its subscriptions. */

@@ -51,6 +51,7 @@ const KINDS = {
   retained: (n) => t('removal.retained', {n}),
   delayed: (n) => t('removal.delayed', {n}),
   deadLetters: (n) => t('removal.deadLetters', {n}),
+  history: (n) => t('removal.history', {n}),
   groups: (n) => t('removal.groups', {n}),
   users: (n) => t('removal.users', {n}),
   roles: (n) => t('removal.roles', {n}),

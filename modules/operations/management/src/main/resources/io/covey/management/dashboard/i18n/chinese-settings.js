@@ -214,6 +214,8 @@ export default {
   'groups.*.retry-delay': '失败的消息等待多久后重试；每多失败一次，时间加倍',
   'groups.*.max-retry-delay': 'retry-delay 加倍的上限',
   'groups.*.max-deliveries': '投递失败达到此次数后，消息成为死信；0：不限制，也没有死信',
+  'groups.*.history': '组为回放保留消息的时长；0：不保留历史记录，并删除已有的历史记录',
+  'groups.*.history-bytes': '历史记录超过此大小后，最早的消息被清理',
   'groups.*.dead-letter-bytes': '死信超过此大小后，失败的消息留在组中',
   'mqtt.shared.strategy': '共享订阅选择成员的方式；sticky 和各哈希策略保持消息顺序；参见 docs/guides/integrate/shared-subscriptions.md',
   'mqtt.shared.groups': '单个组的策略，对 $share/NAME/ 写作 NAME=STRATEGY，例如 billing=hash-client-id',

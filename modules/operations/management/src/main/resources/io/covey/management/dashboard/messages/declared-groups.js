@@ -10,12 +10,13 @@ import {RemovalDialog, target} from '../common/removal.js';
 import {Inputs, changesOf} from '../integration/section-form.js';
 import {DeadLetters} from '../integration/dead-letters.js';
 import {useGroupDrops} from './group-drops.js';
+import {HistorySummary, RewindActions} from './group-rewind.js';
 import {SUBSCRIPTION_TABS} from './subscriptions.js';
 
 /**
  * @typedef {{name: string, subscription: string, tenant: string | null, configured: boolean, members: number,
  *     connected: number, queued: number, queuedBytes: number, leased: number, lagSeconds: number, deadLetters: number,
- *     deadLettersFull: boolean}} Group
+ *     deadLettersFull: boolean, history?: import('./group-rewind.js').History}} Group
  * @typedef {import('../integration/section-form.js').Input} Input
  * @typedef {Record<string, string>} Fields
  */
@@ -42,6 +43,8 @@ const SETTINGS = [
   {key: 'ack-timeout', label: t('declared.ackTimeout'), example: '30s'},
   {key: 'max-deliveries', label: t('declared.maxDeliveries'), example: '5', hint: t('declared.maxDeliveriesHint')},
   {key: 'retry-delay', label: t('declared.retryDelay'), example: '10s', hint: t('declared.retryDelayHint')},
+  {key: 'history', label: t('rewind.history'), example: '7d', hint: t('rewind.historyHint')},
+  {key: 'history-bytes', label: t('rewind.historyBytes'), example: '10GiB'},
 ];
 
 /**
@@ -104,6 +107,7 @@ function GroupActions({group, deleting, done}) {
   return html`${group.configured && html`<${Change} text=${t('section.edit')} title=${group.name} done=${done} review=${review}
       send=${(/** @type {Fields} */ fields) => declare(group.name, changes(fields))}>
       <${CurrentSettings} name=${group.name} loaded=${loaded} /><//>`}
+    ${group.history && html`<${RewindActions} name=${group.name} history=${group.history} done=${done} />`}
     <button class="small danger" onClick=${() => deleting(group)}>${t('declared.delete')}</button>`;
 }
 
@@ -147,13 +151,14 @@ export function DeclaredGroups({parameters: {id}, mayChange}) {
   const dropsOf = useGroupDrops();
   const dropped = [t('common.dropped'), (/** @type {Group} */ group) => dropsOf(
     ({subscription, tenant}) => subscription === group.subscription && tenant === group.tenant), 'number'];
+  const history = [t('rewind.history'), (/** @type {Group} */ group) => html`<${HistorySummary} history=${group.history} />`, 'number'];
   const actions = ['', (/** @type {Group} */ group) => html`<div class="actions">
     <${GroupActions} group=${group} deleting=${setDeleting} done=${found.reload} /></div>`];
   /** @param {{pending: string[]}} response */
   const show = ({pending}) => html`
     ${pending.length > 0 && html`<${Notice} kind="warning" title=${t('declared.pending', {names: pending.join(', ')})} />`}
     <${Table} label=${t('declared.title')} rows=${naturally(all, (group) => group.name)} keyOf=${(/** @type {Group} */ group) => group.name}
-      columns=${[...COLUMNS, dropped, ...mayChange ? [actions] : []]} empty=${t('declared.none')} />`;
+      columns=${[...COLUMNS, ...all.some((group) => group.history) ? [history] : [], dropped, ...mayChange ? [actions] : []]} empty=${t('declared.none')} />`;
   return html`<${Title} text=${t('common.subscriptions')}>${mayChange && html`<${AddGroup} done=${found.reload} />`}<//>
     <${Tabs} current="declared" pages=${SUBSCRIPTION_TABS} />
     <${Card}><${Answered} from=${found}>${show}<//><//>

@@ -1,0 +1,180 @@
+package io.covey.broker.shared;
+
+import static io.covey.broker.shared.DeclaredGroupFixture.FILTER;
+import static io.covey.broker.shared.DeclaredGroupFixture.jobs;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.covey.broker.TestClient;
+import io.covey.broker.TestCluster;
+import io.covey.broker.declared.GroupRewinds;
+import io.covey.broker.declared.GroupRewinds.Outcome;
+import io.covey.bucket.batch.Spill;
+import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.GroupDeclaration;
+import io.covey.bucket.model.QueueLimits;
+import io.covey.bucket.model.SharedPolicy;
+import io.covey.bucket.model.SharedStrategy;
+import io.covey.bucket.rewind.HistoryRange;
+import io.covey.bucket.rewind.HistoryStatus;
+import io.covey.bucket.rewind.Rewind;
+import io.covey.protocol.QoS;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Rewinds of declared groups, with real shards and spread groups. */
+@NullMarked
+class GroupRewindTest {
+    private static final HistoryRange ALL = new HistoryRange(0, HistoryRange.OPEN_END, "");
+
+    private DeclaredGroupFixture fixture = new DeclaredGroupFixture(0);
+    private long lastId;
+
+    @ParameterizedTest
+    @CsvSource({"0, false, 1", "20, false, 2", "0, true, 2", "20, true, 1"})
+    void eachKeyIsDeliveredAgainInOrderAndBeforeItsBacklog(int spreadAfter, boolean spills, int qos) {
+        fixture = new DeclaredGroupFixture(spreadAfter);
+        fixture.groups.cluster.buckets.spill = spills ? new Spill(0, 512) : null;
+        declare(SharedStrategy.HASH_CLIENT_ID, QueueLimits.BUCKET_DEFAULTS, 1 << 30);
+        List<TestClient> devices = fixture.groups.devices(5);
+        publish(devices, 0, 30, qos);
+        TestClient buggy = fixture.worker("buggy", 10, 0, QoS.of(qos));
+        publish(devices, 30, 60, qos);
+        assertThat(buggy.payloads()).hasSize(300);
+        buggy.disconnect();
+        publish(devices, 60, 70, qos);
+
+        for (int round = 0; round < 2; round++) {
+            assertThat(count(ALL)).isEqualTo(round == 0 ? 300 : 350);
+            assertThat(start(ALL)).isEqualTo(Outcome.DONE);
+            TestClient fixed = fixture.worker("fixed" + round, 10, 0, QoS.of(qos));
+            fixture.groups.passSeconds(8);
+
+            for (int device = 0; device < devices.size(); device++) {
+                String key = device + ":";
+                assertThat(fixed.payloads().stream()
+                                .filter(each -> each.startsWith(key))
+                                .map(each -> each.substring(2)))
+                        .containsExactlyElementsOf(jobs(0, 70));
+            }
+            assertThat(status().isUnfinished()).isFalse();
+            assertThat(status().requeued()).isEqualTo(round == 0 ? 300 : 350);
+            fixed.disconnect();
+        }
+        assertThat(fixture.groups.spreadGroups()).isEqualTo(spreadAfter == 0 ? 0 : 1);
+        fixture.groups.assertDrained();
+        fixture.undeclare(true);
+        fixture.groups.passSeconds(3);
+        assertThat(fixture.groups
+                        .buckets()
+                        .mapToLong(each ->
+                                each.spilled().messages() + each.spilled().spillableBytes()))
+                .containsOnly(0L);
+    }
+
+    @Test
+    void aRewindNeitherFillsTheGroupNorLosesMessagesToItsLimit() {
+        declare(SharedStrategy.ROUND_ROBIN, new QueueLimits(5, 0, 10), 1 << 30);
+        consume(jobs(0, 50));
+        fixture.groups.passSeconds(20);
+
+        assertThat(start(ALL)).isEqualTo(Outcome.DONE);
+        fixture.publish(jobs(50, 55));
+
+        assertThat(fixture.worker("fixed", 10).payloads()).isEqualTo(jobs(0, 55));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 20_000})
+    void aCancelledRewindLeavesTheBacklog(int payloadBytes) {
+        declare(SharedStrategy.ROUND_ROBIN, QueueLimits.BUCKET_DEFAULTS, 1 << 30);
+        consume(Collections.nCopies(20, "x".repeat(payloadBytes)));
+        assertThat(start(ALL)).isEqualTo(Outcome.DONE);
+        fixture.publish(jobs(0, 3));
+        assertThat(status().isUnfinished()).isTrue();
+        assertThat(start(ALL)).isEqualTo(payloadBytes > 10 ? Outcome.REJECTED : Outcome.DONE);
+
+        assertThat(start(HistoryRange.EMPTY)).isEqualTo(Outcome.DONE);
+
+        assertThat(fixture.worker("worker", 10).payloads()).isEqualTo(jobs(0, 3));
+    }
+
+    @Test
+    void theSizeLimitAppliesToAllQueuesOfASpreadGroupTogether() {
+        fixture = new DeclaredGroupFixture(20);
+        declare(SharedStrategy.ROUND_ROBIN, QueueLimits.BUCKET_DEFAULTS, 60_000);
+        List<TestClient> devices = fixture.groups.devices(5);
+        publish(devices, 0, 30, 1);
+        fixture.worker("worker", 10);
+        for (int i = 30; i < 300; i += 30) {
+            publish(devices, i, i + 30, 1);
+        }
+
+        assertThat(fixture.groups.spreadGroups()).isEqualTo(1);
+        assertThat(status().size().bytes()).isBetween(30_000L, 60_000L);
+    }
+
+    @Test
+    void anEarlierFormatGetsTheGroupWithoutItsHistory() {
+        fixture = new DeclaredGroupFixture(new TestCluster().atFormat(FormatVersion.GROUP_HISTORY - 1), 0);
+        List<String> warnings = new ArrayList<>();
+        fixture.port().warnWith(warnings::add);
+        declare(SharedStrategy.ROUND_ROBIN, QueueLimits.BUCKET_DEFAULTS, 1 << 30);
+        fixture.groups.passSeconds(5);
+
+        assertThat(fixture.list().get(0).declaration().history()).isNull();
+        assertThat(warnings).singleElement().asString().contains("keeps no history until");
+        assertThat(start(ALL)).isEqualTo(Outcome.UNAVAILABLE);
+    }
+
+    private void declare(SharedStrategy strategy, QueueLimits limits, long historyBytes) {
+        fixture.declareAs(new GroupDeclaration(
+                "jobs",
+                new SharedPolicy(strategy, 30_000),
+                limits,
+                null,
+                null,
+                new GroupDeclaration.History(3_600, historyBytes)));
+    }
+
+    private void consume(List<String> payloads) {
+        TestClient buggy = fixture.worker("buggy", 10);
+        fixture.publish(payloads);
+        assertThat(buggy.payloads()).isEqualTo(payloads);
+        buggy.disconnect();
+    }
+
+    private void publish(List<TestClient> devices, int from, int to, int qos) {
+        for (String job : jobs(from, to)) {
+            for (int i = 0; i < devices.size(); i++) {
+                devices.get(i).publish("t/1", i + ":" + job, QoS.of(qos));
+            }
+            fixture.groups.cluster.time.pass(5);
+        }
+        fixture.groups.passSeconds(4);
+    }
+
+    private long count(HistoryRange range) {
+        List<GroupRewinds.Count> counts = new ArrayList<>();
+        fixture.port().rewinds().count(FILTER, range, () -> false, counts::add);
+        fixture.groups.passSeconds(2);
+        assertThat(counts).extracting(GroupRewinds.Count::outcome).containsExactly(Outcome.DONE);
+        return counts.get(0).messages();
+    }
+
+    private Outcome start(HistoryRange range) {
+        List<Outcome> outcomes = new ArrayList<>();
+        fixture.port().rewinds().start(FILTER, new Rewind(++lastId, range, 0), outcomes::add);
+        fixture.groups.cluster.time.pass(50);
+        return outcomes.get(0);
+    }
+
+    private HistoryStatus status() {
+        return fixture.list().get(0).measured().history();
+    }
+}
