@@ -8,10 +8,10 @@ body:
         Check `docs/reference/troubleshooting.md` first. For lost, duplicated or reordered messages, use the form
         "Message delivery". Report a vulnerability privately, as `SECURITY.md` describes.
 
-        **This issue is public.** `covey check` and `covey configuration` mask passwords and tokens, but **not headers,
-        bodies or the paths of URLs**. Logs and other output contain client ids, user names, topics and addresses.
-        Remove what is confidential. Never attach a configuration or password file with its secrets, a key, a token, an
-        export, a backup file, a heap dump or a data directory.
+        **This issue is public.** The file of `covey bug-report` has no secrets or payloads. Like logs and other output,
+        it contains client ids, user names, topics and addresses. Remove what is confidential. Never attach a
+        configuration or password file with its secrets, a key, a token, an export, a backup file, a heap dump or a data
+        directory.
   - type: textarea
     id: problem
     attributes:
@@ -46,29 +46,23 @@ body:
     validations:
       required: true
   - type: textarea
-    id: status
+    id: report
     attributes:
-      label: Status
+      label: Bug report file
       description: >-
-        The output of `covey status`. For a node that is not ready, add `curl localhost:8080/health/ready`; for a
-        client that cannot connect, `covey rejections CLIENT-ID`; for a stopped node with damaged data,
-        `covey doctor --data DIR`; for a node that hangs, `jcmd PID Thread.print`.
-      render: text
-  - type: textarea
-    id: configuration
-    attributes:
-      label: Configuration
-      description: >-
-        The output of `covey check`, run with the node's configuration file and environment, and any runtime overrides
-        that `covey configuration` shows.
-      render: text
+        Run `covey bug-report` before you restart a node, and drag the ZIP file here. It has the versions, masked
+        settings, findings, metrics, logs and thread dumps of all nodes. If it names a node that did not respond, repeat
+        the command on that node. If no node starts, paste the output of `covey check` instead.
+    validations:
+      required: true
   - type: textarea
     id: logs
     attributes:
-      label: Logs
+      label: Further output
       description: >-
-        The startup lines, and the minutes around the problem, from every node (`journalctl -u covey`, `docker logs`,
-        or `kubectl logs`, with `--previous` after a restart). Attach long logs as files to the description.
+        After a crash, the log of the previous process (`journalctl -u covey`, `docker logs`, or
+        `kubectl logs --previous`). For a client that cannot connect, `covey rejections CLIENT-ID`; for a stopped node
+        with damaged data, `covey doctor --data DIR`; for a node that responds to nothing, `jcmd PID Thread.print`.
       render: text
   - type: checkboxes
     id: secrets

@@ -12,10 +12,9 @@ body:
         Collect the output below **before you restart a node**, which resets its counters and client history. Keep the
         logs and data directories.
 
-        **This issue is public.** `covey check` and `covey configuration` mask passwords and tokens, but **not headers,
-        bodies or the paths of URLs**. Logs and other output contain client ids, user names, topics and addresses, and
-        may contain payloads. Remove what is confidential. Never attach a key, a token, a password file, an export, a
-        backup file, a heap dump or a data directory.
+        **This issue is public.** The file of `covey bug-report` has no secrets or payloads, but contains client ids,
+        user names, topics and addresses. Other output may contain payloads too. Remove what is confidential. Never
+        attach a key, a token, a password file, an export, a backup file, a heap dump or a data directory.
   - type: dropdown
     id: symptom
     attributes:
@@ -69,8 +68,8 @@ body:
     attributes:
       label: Diagnosis
       description: >-
-        The output of `covey explain CLIENT-ID TOPIC` and `covey client CLIENT-ID` for the subscriber, and of
-        `covey status`. If they are on the path, add `covey groups`, `covey bridges`, `covey sinks` or `covey sources`.
+        The output of `covey explain CLIENT-ID TOPIC` and `covey client CLIENT-ID` for the subscriber.
+        If they are on the path, add `covey groups`, `covey bridges`, `covey sinks` or `covey sources`.
       render: text
   - type: textarea
     id: trace
@@ -79,22 +78,15 @@ body:
       description: If the problem recurs, the output of `covey trace --topic FILTER` while it happens.
       render: text
   - type: textarea
-    id: logs
+    id: report
     attributes:
-      label: Logs and metrics
+      label: Bug report file
       description: >-
-        From every node, because the owner of a partition logs its drops: the log around that time, especially
-        `dropped acknowledged messages` and `lease lost`, and the output of
-        `curl -s localhost:8080/metrics | grep -E 'dropped|refused|outcomes'`.
-      render: text
-  - type: textarea
-    id: configuration
-    attributes:
-      label: Configuration
-      description: >-
-        The output of `covey check`, run with the node's configuration file and environment, and any runtime overrides
-        that `covey configuration` shows.
-      render: text
+        Run `covey bug-report` before you restart a node, and drag the ZIP file here. It has the versions, masked
+        settings, findings, metrics, logs and thread dumps of all nodes. If it names a node that did not respond, repeat
+        the command on that node. After a restart, also attach the logs from the time of the problem.
+    validations:
+      required: true
   - type: checkboxes
     id: secrets
     attributes:

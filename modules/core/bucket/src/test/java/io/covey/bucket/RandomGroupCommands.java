@@ -163,7 +163,8 @@ public final class RandomGroupCommands {
         GroupDeclaration.History history = random.nextInt(5) == 0
                 ? null
                 : new GroupDeclaration.History(1 + random.nextInt(30), 1L << random.nextInt(10, 16));
-        return new DeclarationCommand.Declare(filter, declaration.withHistory(history), 20);
+        return new DeclarationCommand.Declare(
+                filter, declaration.withHistory(history), 20, history == null && random.nextBoolean());
     }
 
     private Command rewindOrCount(String filter, long nowMillis) {

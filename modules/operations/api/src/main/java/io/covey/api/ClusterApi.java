@@ -67,6 +67,19 @@ public final class ClusterApi {
             .error(409, "The cluster runs a restore drill")
             .build(Void.class, BackupStatus.class);
 
+    public static final Endpoint<Void, Void> BUG_REPORT = Endpoint.get("/api/v1/bug-report")
+            .id("getBugReport")
+            .summary("Download the versions, settings, findings, metrics, logs and threads of all nodes")
+            .description("The file has no secrets or payloads. Its " + ClusterApi.BUG_REPORT_INDEX
+                    + " names the nodes that did not respond.")
+            .requiresOperateRole()
+            .error(429, "This node is already collecting a bug report")
+            .streams("application/zip", "the bug report")
+            .build(Void.class, Void.class);
+
+    /** The first entry of a {@link #BUG_REPORT}, which holds a {@link BugReportIndex}. */
+    public static final String BUG_REPORT_INDEX = "index.json";
+
     public static final Endpoint<Void, DrainProgress> DRAIN_PROGRESS = Endpoint.get("/api/v1/node/drain")
             .id("getNodeDrain")
             .summary("Get the progress of this node's drain")
@@ -84,6 +97,16 @@ public final class ClusterApi {
             .build(Void.class, ListenerList.class);
 
     private ClusterApi() {}
+
+    /**
+     * The contents of a {@link #BUG_REPORT}.
+     *
+     * @param nodes the nodes that have a directory
+     * @param silent the nodes that are down or did not respond
+     * @param gaps the files that could not be collected, each with the cause
+     */
+    public record BugReportIndex(
+            Instant createdAt, String collectedBy, List<String> nodes, List<String> silent, List<String> gaps) {}
 
     /** The response of {@link #OPENAPI}. */
     @Doc("an OpenAPI 3.1 document")

@@ -29,6 +29,7 @@ import io.covey.cli.operator.TenantsCommand;
 import io.covey.cli.operator.TokensCommand;
 import io.covey.cli.operator.UsersCommand;
 import io.covey.cli.operator.ValidationsCommand;
+import io.covey.cli.report.BugReportCommand;
 import io.covey.cli.rest.ManagementClient;
 import io.covey.cli.storage.StorageCommands;
 import io.covey.cli.terminal.ConfigurationOptions;
@@ -75,6 +76,7 @@ public final class Main {
             ImportCommand.class,
             HealthCommand.class,
             StatusCommands.StatusCommand.class,
+            BugReportCommand.class,
             DrainCommand.class,
             RebalanceCommand.class,
             RemoveNodeCommand.class,

@@ -22,6 +22,7 @@ import io.covey.server.backend.ClusterBackend;
 import io.covey.server.backend.LocalBackend;
 import io.covey.server.kubernetes.ScaleWatch;
 import io.covey.server.kubernetes.StatefulSet;
+import io.covey.server.management.RecentLog;
 import io.covey.server.reload.ConfigSource;
 import io.covey.server.reload.NextStartCheck;
 import io.covey.server.reload.Reload;
@@ -76,6 +77,7 @@ public final class ServerProcess {
     public ServerProcess(Configuration configuration) {
         this.logOutput = LogOutput.open(configuration, (LoggerContext) LoggerFactory.getILoggerFactory());
         LogOutput.includeJavaLogging();
+        RecentLog.install((LoggerContext) LoggerFactory.getILoggerFactory());
         configuration.warnings().forEach(LOG::warn);
         MemoryLimits.warning(configuration).ifPresent(LOG::warn);
         NativeLibraries.chooseDirectory(Path.of(configuration.get(StorageKeys.DIRECTORY)));

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import io.covey.cluster.DaemonThreads;
+import io.covey.server.management.RecentLog;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -61,6 +62,7 @@ final class TimeLimitedAppender extends UnsynchronizedAppenderBase<ILoggingEvent
         }
         TimeLimitedAppender appender = new TimeLimitedAppender(root);
         root.iteratorForAppenders().forEachRemaining(appender.outputs::add);
+        appender.outputs.removeIf(RecentLog.class::isInstance); // it must keep its lines while the output is blocked
         appender.setContext(context);
         appender.setName(name);
         appender.start();

@@ -217,7 +217,8 @@ public final class DeclaredGroups {
         GroupDeclaration supported = keepsHistories() ? declaration : declaration.withHistory(null);
         laneOf(filter)
                 .submit(
-                        new DeclarationCommand.Declare(filter, supported, spreadAfter),
+                        new DeclarationCommand.Declare(
+                                filter, supported, spreadAfter, keepsHistories() && declaration.history() == null),
                         true,
                         new Lane.RouteWaiter(
                                 confirmed -> result[0] = confirmed, () -> stored(filter, declaration, result[0])));

@@ -136,6 +136,9 @@ public enum CommandType {
     /** The tag of a {@link #JOIN} command that also carries a policy, a packet size and a claim. */
     public static final int JOIN_WITH_CLAIM_TAG = 84;
 
+    /** The tag of a {@link #DECLARE_GROUP} command that deletes the group's history. */
+    public static final int DECLARE_WITHOUT_HISTORY_TAG = 162;
+
     /** The tag of a {@link #TRANSFER_TO_SESSION} command of an ordered group. */
     public static final int ORDERED_TRANSFER_TAG = 73;
 
@@ -167,6 +170,7 @@ public enum CommandType {
         register(ENQUEUE_WITH_CURSORS_TAG, ENQUEUE_RETAINED);
         register(JOIN_WITH_POLICY_TAG, JOIN);
         register(JOIN_WITH_CLAIM_TAG, JOIN);
+        register(DECLARE_WITHOUT_HISTORY_TAG, DECLARE_GROUP);
         register(STORE_AT_QUOTA_TAG, STORE_RETAINED);
         register(STORE_OR_DELETE_TAG, STORE_RETAINED);
         register(PURGE_AND_RESTAMP_TAG, PURGE_TENANT_LETTERS);
@@ -272,7 +276,7 @@ public enum CommandType {
             case ATTACH_TO_GROUP -> GroupCommand.Attach.read(in);
             case SETTLE_LOANS -> GroupCommand.Settle.read(in);
             case UPDATE_GROUP -> GroupCommand.Update.read(in);
-            case DECLARE_GROUP -> DeclarationCommand.Declare.read(in);
+            case DECLARE_GROUP -> DeclarationCommand.Declare.read(in, tag);
             case UNDECLARE_GROUP -> DeclarationCommand.Undeclare.read(in);
             case STORE_DEAD_LETTER -> DeclarationCommand.StoreDeadLetter.read(in);
             case REPLAY_DEAD_LETTERS -> DeclarationCommand.ReplayDeadLetters.read(in);

@@ -22,8 +22,14 @@ public sealed interface DeclarationCommand extends Command.SharedBase {
      * Result.Fenced} if the caller must retry, because an earlier group with this filter is being deleted or converted.
      *
      * @param spreadAfter see {@link GroupCommand.Attach#spreadAfter}
+     * @param deletesHistory whether a declaration without a history deletes the existing one. A sender that has not yet
+     *     learnt of {@link FormatVersion#GROUP_HISTORY} omits the history, and must leave it in place
      */
-    record Declare(String filter, GroupDeclaration declaration, int spreadAfter) implements DeclarationCommand {
+    record Declare(String filter, GroupDeclaration declaration, int spreadAfter, boolean deletesHistory)
+            implements DeclarationCommand {
+        public Declare(String filter, GroupDeclaration declaration, int spreadAfter) {
+            this(filter, declaration, spreadAfter, false);
+        }
 
         public Declare {
             if (!TopicFilters.isValidShared(filter) || TopicFilters.levels(filter) > Command.Subscribe.LEVELS_MAX) {
@@ -38,7 +44,12 @@ public sealed interface DeclarationCommand extends Command.SharedBase {
 
         @Override
         public int formatMin() {
-            return declaration.history() == null ? ANY_FORMAT : FormatVersion.GROUP_HISTORY;
+            return declaration.history() == null && !deletesHistory ? ANY_FORMAT : FormatVersion.GROUP_HISTORY;
+        }
+
+        @Override
+        public int tag() {
+            return deletesHistory ? CommandType.DECLARE_WITHOUT_HISTORY_TAG : type().tag();
         }
 
         @Override
@@ -46,8 +57,12 @@ public sealed interface DeclarationCommand extends Command.SharedBase {
             GroupDeclaration.write(declaration, out.string(filter)).varInt(spreadAfter);
         }
 
-        static Declare read(ByteReader in) {
-            return new Declare(in.string(), Objects.requireNonNull(GroupDeclaration.read(in)), in.varInt());
+        static Declare read(ByteReader in, int tag) {
+            return new Declare(
+                    in.string(),
+                    Objects.requireNonNull(GroupDeclaration.read(in)),
+                    in.varInt(),
+                    tag == CommandType.DECLARE_WITHOUT_HISTORY_TAG);
         }
     }
 

@@ -59,7 +59,10 @@ public final class Declarations {
         }
         group.spreadAfter = declare.spreadAfter();
         groups.resume(group);
-        group.queue.setDeclaration(declare.declaration());
+        GroupDeclaration before = group.queue.declaration();
+        GroupDeclaration next = declare.declaration();
+        boolean keepsHistory = next.history() == null && !declare.deletesHistory();
+        group.queue.setDeclaration(before != null && keepsHistory ? next.withHistory(before.history()) : next);
         groups.receiversChanged(group);
         return groups.isDeletingParts(group) ? EmptyResults.FENCED : EmptyResults.DONE;
     }

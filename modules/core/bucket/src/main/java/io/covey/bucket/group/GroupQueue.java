@@ -308,7 +308,7 @@ final class GroupQueue implements GroupBacklog.Owner {
 
     @Override
     public int refillCount(long nextBytes) {
-        return abandoned != null || (open && loans.mayLend(nextBytes)) ? LOOKAHEAD : 0;
+        return abandoned != null || (open && !isRewinding() && loans.mayLend(nextBytes)) ? LOOKAHEAD : 0;
     }
 
     @Override

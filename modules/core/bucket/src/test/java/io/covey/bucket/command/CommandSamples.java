@@ -192,6 +192,7 @@ final class CommandSamples extends Samples<Command> {
         add(new DeclarationCommand.StartRewind(GROUP, rewind));
         add(new DeclarationCommand.CountHistory(QUEUE, -301, rewind.range()));
         add("history", new DeclarationCommand.Declare(GROUP, withHistory, 307));
+        add("no-history", new DeclarationCommand.Declare(GROUP, DECLARATION, 301, true));
         add(
                 "history",
                 new GroupCommand.Update(

@@ -43,6 +43,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class GroupHistoryModelTest {
     private static final String FILTER = "$share/g/#";
     private static final QueueName HOME = QueueName.ofGroup(FILTER, QueueName.HOME);
+    private static final GroupDeclaration PLAIN =
+            new GroupDeclaration("g", SharedPolicy.ROUND_ROBIN, QueueLimits.BUCKET_DEFAULTS, null, null);
     private static final int WINDOW = 16;
 
     private TestBucket bucket = new TestBucket();
@@ -96,6 +98,9 @@ class GroupHistoryModelTest {
             delivered = published.size();
             for (int step = 0; step < 5_000 && received.size() < expected.size(); step++) {
                 disturb.run();
+                if (step % 50 == 49) {
+                    bucket.loadAll(); // the delayed loads are mostly outdated by now
+                }
                 if (step % 7 == 0) {
                     assertThat(run(start)).isInstanceOf(Result.Done.class);
                 }
@@ -184,6 +189,18 @@ class GroupHistoryModelTest {
     }
 
     @Test
+    void aNodeThatHasNotLearntOfTheUpgradeLeavesTheHistory() {
+        declare(3_600, 1 << 30);
+        publish("t/1", 10);
+
+        run(new DeclarationCommand.Declare(FILTER, PLAIN, 0));
+        assertThat(status().size().messages()).isEqualTo(1);
+
+        run(new DeclarationCommand.Declare(FILTER, PLAIN, 0, true));
+        assertThat(status()).isEqualTo(HistoryStatus.NONE);
+    }
+
+    @Test
     void countsAreLimitedAndAbandonedOnesEnd() {
         declare(3_600, 1 << 30);
         join();
@@ -203,10 +220,9 @@ class GroupHistoryModelTest {
     }
 
     private void declare(long seconds, long bytesMax) {
-        GroupDeclaration plain =
-                new GroupDeclaration("g", SharedPolicy.ROUND_ROBIN, QueueLimits.BUCKET_DEFAULTS, null, null);
+
         run(new DeclarationCommand.Declare(
-                FILTER, plain.withHistory(new GroupDeclaration.History(seconds, bytesMax)), 0));
+                FILTER, PLAIN.withHistory(new GroupDeclaration.History(seconds, bytesMax)), 0));
     }
 
     private void join() {

@@ -290,7 +290,7 @@ public final class ClusterRoutes implements Routes {
     }
 
     /** Queries the nodes and the components concurrently. */
-    Future<ClusterStatus> status() {
+    public Future<ClusterStatus> status() {
         ConfigurationDigests.Snapshot own = digests.snapshot();
         Future<RpcResult<NodeReport>> nodes =
                 Future.future(done -> clusterRpc.query(NODES, new ReportRequest(own.summary()), done::complete));

@@ -57,6 +57,8 @@ import io.covey.management.messages.PublishRoutes;
 import io.covey.management.preview.PreviewRoutes;
 import io.covey.management.query.FindingSource;
 import io.covey.management.rebalance.RebalanceRoutes;
+import io.covey.management.report.BugReportRoutes;
+import io.covey.management.report.NodeFiles;
 import io.covey.management.tenants.TenantRoutes;
 import io.covey.management.topics.DelayedRoutes;
 import io.covey.management.topics.GroupDropRoutes;
@@ -412,6 +414,13 @@ public final class ManagementPort {
                 node, this::effectiveConfiguration, overrides, new TenantAccounts(requests, administration.chain())));
         all.add(new SinkRoutes(node, rpc, roster, sinks, overrides));
         all.add(new SourceRoutes(rpc, roster, sources, overrides));
+        NodeFiles files = new NodeFiles(
+                this::effectiveConfiguration,
+                health,
+                () -> ownFindings.get(),
+                metrics::scrape,
+                () -> RecentLog.of(LoggerFactory.getILoggerFactory()));
+        all.add(new BugReportRoutes(vertx, rpc, roster, files, status::status));
         connectVerdict(status, all, reports);
         return all;
     }

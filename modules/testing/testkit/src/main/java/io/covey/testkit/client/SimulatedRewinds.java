@@ -52,6 +52,7 @@ public final class SimulatedRewinds implements SimulatedFeature {
     private @Nullable Rewind unconfirmed;
 
     private Phase phase = Phase.DECLARING;
+    private @Nullable DeclaredGroup latest;
     private long lastId;
     private long lastCount;
     private long deliveries;
@@ -164,6 +165,7 @@ public final class SimulatedRewinds implements SimulatedFeature {
     }
 
     private void advance(Node node, DeclaredGroup group) {
+        latest = group;
         HistoryStatus status = group.measured().history();
         boolean hasHistory = group.declaration().history() != null;
         boolean isRewound = status.rewind().id() == lastId && !status.isUnfinished() && owed.isEmpty();
@@ -228,6 +230,6 @@ public final class SimulatedRewinds implements SimulatedFeature {
         return phase == Phase.FINISHED
                 ? ""
                 : "rewind " + lastId + " is in phase " + phase + ", and owes "
-                        + owed.stream().limit(5).toList();
+                        + owed.stream().limit(5).toList() + "; unconfirmed: " + unconfirmed + "; " + latest;
     }
 }
