@@ -185,9 +185,13 @@ public final class GroupsApi {
             String overflow,
 
             @Doc("0: no limit") long maxAgeSeconds,
-            @Doc("0: no history") long historySeconds,
-            @Doc("0: no history") long historyBytes,
+            @JsonUnwrapped HistoryLimits history,
             @JsonUnwrapped GroupRetries retries) {}
+
+    /** How much history a group keeps. */
+    public record HistoryLimits(
+            @Doc("0: no history") long historySeconds,
+            @Doc("0: no history") long historyBytes) {}
 
     /** When a group gives up a delivery, and when a message. */
     public record GroupRetries(

@@ -32,8 +32,13 @@ class RestRequestsTest {
     @Test
     void noGeneratedRequestHangsOrCausesAnInternalError(@TempDir Path data) throws Exception {
         Map<String, String> failures = new TreeMap<>();
-        try (ManagedNode node =
-                new ManagedNode(data, "sinks.ann.type=republish", "sinks.ann.topics=a/#", "sinks.ann.topic=b")) {
+        try (ManagedNode node = new ManagedNode(
+                data,
+                "sinks.ann.type=republish",
+                "sinks.ann.topics=a/#",
+                "sinks.ann.topic=b",
+                "groups.ann.filter=a/#",
+                "groups.ann.history=1h")) {
 
             for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
                 for (Endpoint<?, ?> endpoint : RestApi.endpoints()) {

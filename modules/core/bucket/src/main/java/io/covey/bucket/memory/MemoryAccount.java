@@ -222,9 +222,10 @@ public final class MemoryAccount {
         } else if (pressure != MemoryPressure.ALL) {
             return QuotaReason.NODE;
         }
-        if (bytes + added > limits.bucketBytesMax()) {
-            historyTrim.accept(bytes + added - limits.bucketBytesMax());
+        if (bytes + added <= limits.bucketBytesMax()) {
+            return null;
         }
+        historyTrim.accept(bytes + added - limits.bucketBytesMax());
         return bytes + added <= limits.bucketBytesMax() ? null : QuotaReason.BUCKET;
     }
 

@@ -9,6 +9,7 @@ import io.covey.api.GroupsApi.GroupDeclared;
 import io.covey.api.GroupsApi.GroupPath;
 import io.covey.api.GroupsApi.GroupRetries;
 import io.covey.api.GroupsApi.GroupSettings;
+import io.covey.api.GroupsApi.HistoryLimits;
 import io.covey.api.Missing;
 import io.covey.broker.declared.DeclaredGroup;
 import io.covey.broker.query.QueryPage;
@@ -140,8 +141,7 @@ public final class GroupRoutes implements Routes {
                 declaration.limits().bytesMax(),
                 declaration.overflow() == null ? Declared.INHERITED : label(declaration.overflow()),
                 declaration.limits().secondsMax(),
-                history == null ? 0 : history.seconds(),
-                history == null ? 0 : history.bytesMax(),
+                history == null ? new HistoryLimits(0, 0) : new HistoryLimits(history.seconds(), history.bytesMax()),
                 retries == null
                         ? new GroupRetries(0, 0, 0, 0)
                         : new GroupRetries(
