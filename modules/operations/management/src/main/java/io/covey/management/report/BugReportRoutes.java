@@ -4,7 +4,6 @@ import io.covey.api.ClusterApi;
 import io.covey.api.ClusterApi.BugReportIndex;
 import io.covey.api.ClusterApi.ClusterStatus;
 import io.covey.management.access.AccessGuard;
-import io.covey.management.audit.AuditLog;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Responses;
@@ -83,7 +82,7 @@ public final class BugReportRoutes implements Routes {
 
     private void write(RoutingContext context) {
         AccessGuard.requireOperator(context, "a bug report contains the logs of all nodes");
-        AuditLog.setWhat(context, "downloads a bug report");
+
         if (busy) {
             throw new ApiException(
                     TOO_MANY_REQUESTS, "this node is already collecting a bug report; retry in a few seconds");
