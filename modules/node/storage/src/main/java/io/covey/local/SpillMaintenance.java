@@ -148,10 +148,10 @@ final class SpillMaintenance {
         long liveBytes = spaces.liveBytes();
         budget.sample(liveBytes, System.nanoTime());
         boolean nearlyFull = budget.isNearlyFull(liveBytes);
-        List<SpaceUse> atRisk = monitor.sample(all.stream()
-                .filter(space -> !spaces.evicts(space))
-                .map(historyTrim()::without)
-                .toList());
+        List<SpaceUse> withoutHistories =
+                all.stream().map(historyTrim()::without).toList();
+        List<SpaceUse> atRisk = monitor.sample(
+                withoutHistories.stream().filter(space -> !spaces.evicts(space)).toList());
         if ((nearlyFull || !atRisk.isEmpty()) && scanner.isDue()) {
             List<EvictionOrder.Queue> largest = scanner.scan();
             if (nearlyFull) {
@@ -162,7 +162,8 @@ final class SpillMaintenance {
         dueAtBytes = totalBytes + all.stream().mapToLong(this::stepOf).min().orElseThrow();
         monitor.forecast(atRisk);
         measureSinks(!spaces.isInMemory() && (nearlyFull || budget.isAboveTarget(spaces.countedBytes())));
-        return trimming || evictExcess();
+        // Eviction waits for the histories to go first, unless the other queues exceed a limit by themselves.
+        return (trimming && !isAnyExceeded(withoutHistories)) || evictExcess() || trimming;
     }
 
     private HistoryTrim historyTrim() {
@@ -227,7 +228,7 @@ final class SpillMaintenance {
         long begun = System.nanoTime();
         boolean progressed = false;
         long unfreedBytes = 0;
-        boolean exceeded = isAnyExceeded();
+        boolean exceeded = isAnyExceeded(measure());
         evicting = load.mayEvict() && (evicting || exceeded);
         while (evicting && System.nanoTime() - begun < EVICTION_NANOS_MAX) {
             long allowed = allowance.bytes(backlogBytes(), System.nanoTime());
@@ -251,8 +252,8 @@ final class SpillMaintenance {
         return evicting;
     }
 
-    private boolean isAnyExceeded() {
-        return measure().stream()
+    private boolean isAnyExceeded(List<SpaceUse> measured) {
+        return measured.stream()
                 .anyMatch(space -> spaces.evicts(space) && space.bytes() > QueueSpaces.evictionBytes(space));
     }
 

@@ -205,6 +205,13 @@ public final class GroupRoutes implements Routes {
                                     .map(each -> now.orderWarning(each.declaration(), each.backlog()))
                                     .filter(Objects::nonNull)
                                     .forEach(warnings::add);
+                            before.stream()
+                                    .filter(each -> each.filter().equals(filter) && now.history() == null)
+                                    .map(each ->
+                                            each.measured().history().size().messages())
+                                    .filter(messages -> messages > 0)
+                                    .forEach(messages ->
+                                            warnings.add("the history of " + messages + " messages was deleted"));
                             if (settings != null
                                     && settings.needsRuleForGroup(Namespace.local(filter))
                                     && before.stream()
