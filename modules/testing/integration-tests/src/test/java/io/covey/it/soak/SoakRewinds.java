@@ -20,7 +20,7 @@ final class SoakRewinds {
 
     /** Larger than what a rewind reads ahead. */
     private static final List<String> JOBS =
-            IntStream.range(0, 300).mapToObj(i -> i + " ".repeat(2_000)).toList();
+            IntStream.range(0, 40).mapToObj(i -> i + " ".repeat(16_000)).toList();
 
     private SoakRewinds() {}
 

@@ -50,7 +50,7 @@ export function RewindActions({name, history, done}) {
   }
 
   return html`${history.rewind?.state === 'running'
-    ? html`<${Change} text=${t('rewind.cancel')} title=${name} confirm=${t('rewind.cancel')} done=${done} send=${() => write('DELETE', path)}>
+    ? html`<${Change} text=${t('rewind.cancel')} title=${name} confirm=${t('rewind.cancel')} done=${done} send=${() => write('DELETE', path, undefined)}>
       <p>${t('rewind.cancelEffect')}</p><//>`
     : html`<button class="small" onClick=${() => setStep('form')}>${t('rewind.rewind')}</button>`}
     ${step === 'form' && html`<${Dialog} title=${name} close=${close}><form class="stack" onSubmit=${preview}>
