@@ -93,7 +93,8 @@ class BatchCodecTest {
     @Test
     void theCommandsOfDeclaredGroupsAreReadAsTheyWereWritten() {
         assertThat(roundTrips(new RandomGroupCommands(new RandomCommands(SEED)).withDeclarations()))
-                .contains(DeclarationCommand.class.getPermittedSubclasses());
+                .contains(DeclarationCommand.class.getPermittedSubclasses())
+                .contains(Result.HistoryCounted.class);
     }
 
     /** Returns the classes of the commands, results and updates that have passed the codec. */
@@ -231,6 +232,7 @@ class BatchCodecTest {
         results.add(Result.QueueOnDisk.class); // needs a spilled queue; written below
         results.add(Result.MessageIdClaimed.class); // the result of an event command; written below
         results.add(Result.Superseded.class); // needs format 15
+        results.add(Result.HistoryCounted.class); // the result of a declared group; see above
         results.add(Result.DelayedCancelled.class); // DelayedStoreTest reads it from snapshots
         results.addAll(List.of(Result.Redirected.class, Result.Settled.class)); // results of group commands; see above
         Set<Class<?>> answers = new HashSet<>(List.of(Result.class.getPermittedSubclasses()));
