@@ -30,6 +30,7 @@ import io.covey.cli.operator.TenantsCommand;
 import io.covey.cli.operator.TokensCommand;
 import io.covey.cli.operator.UsersCommand;
 import io.covey.cli.operator.ValidationsCommand;
+import io.covey.cli.report.BugReportCommand;
 import io.covey.cli.rest.ManagementClient;
 import io.covey.cli.storage.StorageCommands;
 import io.covey.cli.terminal.ConfigurationOptions;
@@ -76,6 +77,7 @@ public final class Main {
             ImportCommand.class,
             HealthCommand.class,
             StatusCommands.StatusCommand.class,
+            BugReportCommand.class,
             DrainCommand.class,
             RebalanceCommand.class,
             RemoveNodeCommand.class,

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param rewrite whether the kept messages are written to disk again, instead of staying in memory
  * @param tenants all these messages by tenant, if the run counts them
  * @param survey the result of a read for a recall, which has no other contents. Requires {@code FormatVersion.RECALLS}
+ * @param progress null unless the part is the result of a search of a history, and leaves the run unchanged
  */
 public record QueuePart(
         QueueName queue,
@@ -31,12 +32,14 @@ public record QueuePart(
         RunFront next,
         boolean rewrite,
         TenantSizes tenants,
-        @Nullable RunSurvey survey) {
+        @Nullable RunSurvey survey,
+        HistoryWindow.@Nullable Progress progress) {
     private static final int REWRITE = 1;
     private static final int WITH_TENANTS = 2;
     private static final int WITH_SURVEY = 4;
+    private static final int WITH_PROGRESS = 64;
 
-    /** Creates a part without a survey. */
+    /** Creates a part that is removed from its run. */
     public QueuePart(
             QueueName queue,
             RunId run,
@@ -47,7 +50,7 @@ public record QueuePart(
             RunFront next,
             boolean rewrite,
             TenantSizes tenants) {
-        this(queue, run, from, drops, kept, size, next, rewrite, tenants, null);
+        this(queue, run, from, drops, kept, size, next, rewrite, tenants, null, null);
     }
 
     /** Creates a part of a run that does not count its messages by tenant. */
@@ -137,12 +140,16 @@ public record QueuePart(
         part.next.write(out);
         out.u8((part.rewrite ? REWRITE : 0)
                 | (part.tenants.isEmpty() ? 0 : WITH_TENANTS)
-                | (part.survey == null ? 0 : WITH_SURVEY));
+                | (part.survey == null ? 0 : WITH_SURVEY)
+                | (part.progress == null ? 0 : WITH_PROGRESS));
         if (!part.tenants.isEmpty()) {
             part.tenants.write(out);
         }
         if (part.survey != null) {
             part.survey.write(out);
+        }
+        if (part.progress != null) {
+            part.progress.write(out);
         }
     }
 
@@ -157,6 +164,8 @@ public record QueuePart(
         int flags = in.u8();
         TenantSizes tenants = (flags & WITH_TENANTS) == 0 ? TenantSizes.NONE : TenantSizes.read(in);
         RunSurvey survey = (flags & WITH_SURVEY) == 0 ? null : RunSurvey.read(in);
-        return new QueuePart(queue, run, from, drops, kept, size, next, (flags & REWRITE) != 0, tenants, survey);
+        HistoryWindow.Progress progress = (flags & WITH_PROGRESS) == 0 ? null : HistoryWindow.Progress.read(in);
+        return new QueuePart(
+                queue, run, from, drops, kept, size, next, (flags & REWRITE) != 0, tenants, survey, progress);
     }
 }

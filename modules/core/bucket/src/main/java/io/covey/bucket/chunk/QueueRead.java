@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param marksSent whether the format version lets that list say which messages were sent
  * @param purgedTenant the tenant whose messages are dropped, or the empty string
  * @param survey if not null, the read only surveys the range, and neither drops nor keeps a message
+ * @param window null unless the read searches a history, from any position of the run
  */
 public record QueueRead(
         QueueName queue,
@@ -37,7 +38,28 @@ public record QueueRead(
         boolean tracked,
         boolean marksSent,
         String purgedTenant,
-        RunSurvey.@Nullable Request survey) {
+        RunSurvey.@Nullable Request survey,
+        @Nullable HistoryWindow window) {
+    /** Creates a search of a history. With {@code keepBytes} of 0, it only counts. */
+    public static QueueRead ofHistory(
+            QueueName queue, ChunkRange range, RunSize size, long keepBytes, long nowMillis, HistoryWindow window) {
+        return new QueueRead(
+                queue,
+                range,
+                size,
+                Excess.NONE,
+                keepBytes,
+                false,
+                QueueLimits.BUCKET_DEFAULTS,
+                nowMillis,
+                TenantSizes.NONE,
+                false,
+                false,
+                "",
+                null,
+                window);
+    }
+
     /** Creates a read that purges no tenant. */
     public QueueRead(
             QueueName queue,
@@ -51,14 +73,16 @@ public record QueueRead(
             TenantSizes tenants,
             boolean tracked,
             boolean marksSent) {
-        this(queue, range, size, excess, keepBytes, rewrite, limits, nowMillis, tenants, tracked, marksSent, "", null);
+        this(
+                queue, range, size, excess, keepBytes, rewrite, limits, nowMillis, tenants, tracked, marksSent, "",
+                null, null);
     }
 
     /** Returns a copy that also drops the messages of a tenant. */
     public QueueRead purging(String tenant) {
         return new QueueRead(
                 queue, range, size, excess, keepBytes, rewrite, limits, nowMillis, tenants, tracked, marksSent, tenant,
-                null);
+                survey, window);
     }
 
     /** Returns a read that surveys a range of a run. */
@@ -77,7 +101,8 @@ public record QueueRead(
                 false,
                 false,
                 "",
-                survey);
+                survey,
+                null);
     }
 
     /** Creates a read of a run that needs neither counts by tenant nor outcomes. */
@@ -108,12 +133,19 @@ public record QueueRead(
      * @param payloads creates the reader that deduplicates large payloads
      */
     public @Nullable QueuePart execute(ChunkSource source, Supplier<PayloadReader> payloads) {
+        if (window != null) {
+            return window.search(this, source, payloads);
+        }
         RunScan scan = new RunScan(this, source, payloads);
         return survey == null ? scan.scan() : scan.survey(survey);
     }
 
     /** Returns a part that drops the unreadable messages at the front of the run, or null if the first is readable. */
     public @Nullable QueuePart skipUnreadable(ChunkSource source, Supplier<PayloadReader> payloads) {
-        return survey == null ? new RunScan(this, source, payloads).skipUnreadable() : null;
+        if (survey != null) {
+            return null;
+        }
+        QueuePart unreadable = new RunScan(this, source, payloads).skipUnreadable();
+        return window == null || unreadable == null ? unreadable : window.skip(this, unreadable.messages());
     }
 }

@@ -95,7 +95,8 @@ final class RunScan {
                         RunFront.unknown(0),
                         false,
                         TenantSizes.NONE,
-                        survey);
+                        survey,
+                        null);
     }
 
     /** Estimates the encoded size of the messages to drop and to keep. */

@@ -69,6 +69,8 @@ public enum CommandType {
     STORE_DEAD_LETTER(81),
     APPEND_DEAD_LETTER(43),
     REPLAY_DEAD_LETTERS(82),
+    START_REWIND(160),
+    COUNT_HISTORY(161),
     CHECK_CLAIM(83),
     MEASURE_RECEIVERS(150),
     MEASURE_GROUP(151),
@@ -135,6 +137,9 @@ public enum CommandType {
     /** The tag of a {@link #JOIN} command that also carries a policy, a packet size and a claim. */
     public static final int JOIN_WITH_CLAIM_TAG = 84;
 
+    /** The tag of a {@link #DECLARE_GROUP} command that deletes the group's history. */
+    public static final int DECLARE_WITHOUT_HISTORY_TAG = 162;
+
     /** The tag of a {@link #TRANSFER_TO_SESSION} command of an ordered group. */
     public static final int ORDERED_TRANSFER_TAG = 73;
 
@@ -166,6 +171,7 @@ public enum CommandType {
         register(ENQUEUE_WITH_CURSORS_TAG, ENQUEUE_RETAINED);
         register(JOIN_WITH_POLICY_TAG, JOIN);
         register(JOIN_WITH_CLAIM_TAG, JOIN);
+        register(DECLARE_WITHOUT_HISTORY_TAG, DECLARE_GROUP);
         register(STORE_AT_QUOTA_TAG, STORE_RETAINED);
         register(STORE_OR_DELETE_TAG, STORE_RETAINED);
         register(PURGE_AND_RESTAMP_TAG, PURGE_TENANT_LETTERS);
@@ -272,10 +278,12 @@ public enum CommandType {
             case ATTACH_TO_GROUP -> GroupCommand.Attach.read(in);
             case SETTLE_LOANS -> GroupCommand.Settle.read(in);
             case UPDATE_GROUP -> GroupCommand.Update.read(in);
-            case DECLARE_GROUP -> DeclarationCommand.Declare.read(in);
+            case DECLARE_GROUP -> DeclarationCommand.Declare.read(in, tag);
             case UNDECLARE_GROUP -> DeclarationCommand.Undeclare.read(in);
             case STORE_DEAD_LETTER -> DeclarationCommand.StoreDeadLetter.read(in);
             case REPLAY_DEAD_LETTERS -> DeclarationCommand.ReplayDeadLetters.read(in);
+            case START_REWIND -> DeclarationCommand.StartRewind.read(in);
+            case COUNT_HISTORY -> DeclarationCommand.CountHistory.read(in);
             case MEASURE_RECEIVERS -> SpaceCommand.MeasureReceivers.read(in);
             case MEASURE_GROUP -> SpaceCommand.MeasureGroup.read(in);
             case EVICT_QUEUES -> SpaceCommand.EvictQueues.read(in);

@@ -196,7 +196,7 @@ public record Endpoint<Q, R>(
             return this;
         }
 
-        /** Lets the support role make this change. The handler must reject every variant that deletes data. */
+        /** Lets the support role send this request. The handler must reject every variant that deletes data. */
         public Builder allowsSupportRole() {
             allowsSupportRole = true;
             return this;

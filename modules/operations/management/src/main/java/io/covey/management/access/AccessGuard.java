@@ -182,7 +182,15 @@ public final class AccessGuard {
         context.put(SENSITIVE_READ, true);
     }
 
-    /** Returns whether the request has passed {@link #requireOperator}. */
+    /** Like {@link #requireOperator}, for data without payloads and secrets, which the support role may read too. */
+    public static void requireSupport(RoutingContext context, String because) {
+        if (!mayOperate(context) && grant(context).role() != ManagementRole.SUPPORT) {
+            throw new ApiException(FORBIDDEN, because + ", so it requires the support or operate role");
+        }
+        context.put(SENSITIVE_READ, true);
+    }
+
+    /** Returns whether the request has passed {@link #requireOperator} or {@link #requireSupport}. */
     public static boolean isSensitiveRead(RoutingContext context) {
         return context.get(SENSITIVE_READ, false);
     }

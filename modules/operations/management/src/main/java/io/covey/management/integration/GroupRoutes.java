@@ -9,10 +9,12 @@ import io.covey.api.GroupsApi.GroupDeclared;
 import io.covey.api.GroupsApi.GroupPath;
 import io.covey.api.GroupsApi.GroupRetries;
 import io.covey.api.GroupsApi.GroupSettings;
+import io.covey.api.GroupsApi.HistoryLimits;
 import io.covey.api.Missing;
 import io.covey.broker.declared.DeclaredGroup;
 import io.covey.broker.query.QueryPage;
 import io.covey.bucket.command.DeclaredGroupsQuery;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.config.Configuration;
 import io.covey.config.Key;
@@ -52,6 +54,7 @@ public final class GroupRoutes implements Routes {
     private final Supplier<Configuration> configuration;
     final GroupDirectory groups;
     private final GroupDeletions deletions;
+    private final RewindRoutes rewinds;
     private final @Nullable OverrideRoutes settings;
 
     /**
@@ -69,6 +72,7 @@ public final class GroupRoutes implements Routes {
         this.configuration = configuration;
         this.settings = settings;
         this.groups = new GroupDirectory(vertx, broker, configured);
+        this.rewinds = new RewindRoutes(broker, groups);
         this.deletions = new GroupDeletions(vertx, broker, clusterRpc, configuration, groups, settings);
     }
 
@@ -77,6 +81,8 @@ public final class GroupRoutes implements Routes {
         ApiRouter api = new ApiRouter(router)
                 .on(GroupsApi.LIST, this::list)
                 .on(GroupsApi.SHOW, this::show)
+                .on(GroupsApi.REWIND, rewinds::rewind)
+                .on(GroupsApi.CANCEL_REWIND, rewinds::cancel)
                 .on(GroupsApi.DELETE, deletions::delete);
         OverrideRoutes changeable = settings;
         if (changeable != null) {
@@ -122,17 +128,20 @@ public final class GroupRoutes implements Routes {
                 measured.size().lent(),
                 group.lagMillis(broker.operatorLoop().clusterMillis()) / 1_000,
                 measured.deadLetters(),
-                group.areDeadLettersFull());
+                group.areDeadLettersFull(),
+                RewindRoutes.view(group, broker.operatorLoop().clusterMillis()));
     }
 
     private static GroupSettings view(GroupDeclaration declaration) {
         GroupDeclaration.Retries retries = declaration.retries();
+        GroupDeclaration.History history = declaration.history();
         return new GroupSettings(
                 label(declaration.policy().strategy()),
                 declaration.limits().messagesMax(),
                 declaration.limits().bytesMax(),
                 declaration.overflow() == null ? Declared.INHERITED : label(declaration.overflow()),
                 declaration.limits().secondsMax(),
+                history == null ? new HistoryLimits(0, 0) : new HistoryLimits(history.seconds(), history.bytesMax()),
                 retries == null
                         ? new GroupRetries(0, 0, 0, 0)
                         : new GroupRetries(
@@ -158,6 +167,12 @@ public final class GroupRoutes implements Routes {
         Map<String, String> changes = new TreeMap<>();
         request.values().forEach((key, value) -> changes.put(Declared.SECTION + "." + name + "." + key, value));
         checkIdentity(name, changes);
+        if (!changes.getOrDefault(Declared.HISTORY.named(name).name(), "0").matches("\\s*0*\\s*[a-z]*\\s*")
+                && broker.requireServing().state().members().formatVersion() < FormatVersion.GROUP_HISTORY) {
+            throw new ApiException(
+                    CONFLICT,
+                    "a history needs format version " + FormatVersion.GROUP_HISTORY + "; complete the upgrade");
+        }
         AuditLog.setWhat(reply.context(), "declares the group " + name);
         groups.list()
                 .andThen(before -> {
@@ -190,6 +205,13 @@ public final class GroupRoutes implements Routes {
                                     .map(each -> now.orderWarning(each.declaration(), each.backlog()))
                                     .filter(Objects::nonNull)
                                     .forEach(warnings::add);
+                            before.stream()
+                                    .filter(each -> each.filter().equals(filter) && now.history() == null)
+                                    .map(each ->
+                                            each.measured().history().size().messages())
+                                    .filter(messages -> messages > 0)
+                                    .forEach(messages ->
+                                            warnings.add("the history of " + messages + " messages was deleted"));
                             if (settings != null
                                     && settings.needsRuleForGroup(Namespace.local(filter))
                                     && before.stream()
