@@ -519,6 +519,11 @@ public final class Node {
         shard.loop.submit(() -> shard.sessionLookup.ask(clientId, answer));
     }
 
+    /** Returns whether buckets record the last connection of each client. Thread-safe. */
+    public boolean recordsConnections() {
+        return shards.get(0).recorder.isRecording();
+    }
+
     /** Lists the first {@code max} sessions of the cluster in this order. Thread-safe. */
     public void listSessions(
             SessionSelection selection,

@@ -20,6 +20,7 @@ import io.covey.broker.delivery.Reconciler;
 import io.covey.broker.delivery.SlowConsumerThrottle;
 import io.covey.broker.delivery.SlowConsumers;
 import io.covey.broker.delivery.SystemTopics;
+import io.covey.broker.event.ConnectionRecorder;
 import io.covey.broker.event.EventInterest;
 import io.covey.broker.event.EventPublisher;
 import io.covey.broker.event.EventReports;
@@ -131,6 +132,7 @@ final class Shard implements ShardLifecycle {
     final SystemTopics systemTopics;
     final QueueLoads loads;
     final EventReports eventReports;
+    final ConnectionRecorder recorder;
     final LocalClients localClients;
     final SessionLookup sessionLookup;
     final ScatterGather scatterGather;
@@ -277,6 +279,13 @@ final class Shard implements ShardLifecycle {
         this.admission = new Admission(state, limits, tenantAdmission, events, drops, tracing, features);
 
         this.eventReports = new EventReports(loop, status, drops, eventInterest, lanes, registry, local);
+        this.recorder = new ConnectionRecorder(
+                loop,
+                status,
+                eventInterest,
+                lanes,
+                registry,
+                settings.maintenance().lastSeen());
         WillPublisher wills = new WillPublisher(this::hasEarlierConnection);
         this.willQueues = new WillQueues(self, publishing, admission, lanes, registry, wills);
         this.pipelines = new PublishPipeline.Context(clock, wheel, status, limits, lanes, admission, path, willQueues);
@@ -558,6 +567,11 @@ final class Shard implements ShardLifecycle {
                     authenticator,
                     output,
                     protocol);
+        }
+
+        @Override
+        public ConnectionRecorder recorder() {
+            return recorder;
         }
 
         @Override

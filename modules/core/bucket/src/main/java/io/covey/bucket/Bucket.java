@@ -350,6 +350,7 @@ public final class Bucket {
         }
         state.setTime(timeMillis);
         state.beginBatch(step);
+        state.sessions().lastConnections().batchFrom(batch.sender().node(), timeMillis);
         BatchRetryCache.LastBatch previous = senders.last(batch.sender());
         if (previous != null) { // a sender starts a batch only after its previous one is confirmed
             confirmedNumber = Math.max(confirmedNumber, previous.step().after().number());

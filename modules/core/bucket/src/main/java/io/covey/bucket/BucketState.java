@@ -187,6 +187,7 @@ public final class BucketState {
     void skipNumbers(long nowMillis) {
         outbox.skipNumbersTo(TimeScale.PUBLISH.numberAt(nowMillis));
         if (timeMillis > 0) {
+            sessions.lastConnections().resumed(sessions.connections().nodes(), timeMillis, nowMillis);
             sessions.skipEpochsTo(sessions.lastEpoch() + nowMillis - timeMillis);
         }
     }
@@ -340,6 +341,7 @@ public final class BucketState {
                 retained.admin()
                         .read(((MaintenanceCommand.ReadAdminChanges) command).afterVersion(), retained.version());
             case RECORD_EVENTS -> events.start((EventCommand.RecordEvents) command, nowMillis);
+            case RECORD_CONNECTION -> connections.recordConnection((EventCommand.RecordConnection) command);
             case IDENTIFY_CLIENT -> connections.identify((EventCommand.IdentifyClient) command);
             case REPORT_OUTCOME -> reportOutcome((EventCommand.ReportOutcome) command, nowMillis);
             case RELEASE_UNACKNOWLEDGED -> queues.release((EventCommand.ReleaseUnacknowledged) command, nowMillis);
@@ -465,6 +467,7 @@ public final class BucketState {
         groups.tick(nowMillis);
         delayed.requestRelease();
         retained.dropExpired(nowMillis, TICK_RECORDS_MAX);
+        sessions.lastConnections().expire(nowMillis, TICK_RECORDS_MAX);
         appendOrigins.drop(nowMillis, TICK_RECORDS_MAX);
         retainOrigins.drop(nowMillis, TICK_RECORDS_MAX);
         checkPublishers(nowMillis);
@@ -552,7 +555,8 @@ public final class BucketState {
                         memoryAccount.droppedByExpiry(),
                         outbox.dropped(),
                         memoryAccount.refused(),
-                        appendOrigins.evicted() + retainOrigins.evicted()),
+                        appendOrigins.evicted() + retainOrigins.evicted(),
+                        sessions.lastConnections().evicted()),
                 outbox.entries().size(),
                 memoryAccount.bytes() - savedBytes(),
                 delayed.messages().size(),

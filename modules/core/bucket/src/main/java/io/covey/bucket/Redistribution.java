@@ -11,6 +11,7 @@ import io.covey.bucket.outbox.OutboxRedistribution;
 import io.covey.bucket.queue.FragmentSection;
 import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueueEncoder;
+import io.covey.bucket.seen.LastConnections;
 import io.covey.bucket.session.SessionRedistribution;
 import io.covey.bucket.session.SessionState;
 import io.covey.bucket.spill.ChunkRouter;
@@ -115,6 +116,7 @@ public final class Redistribution {
         List<FragmentSection<?>> sections = List.of(
                 SessionRedistribution.splitAudiences(state.sessions(), change, () -> ++lastAudienceId),
                 SessionRedistribution.split(state.sessions(), change),
+                SessionRedistribution.splitConnections(state.sessions(), change),
                 state.sessions().cursors().split(change.after()),
                 state.groups().legacy().split(change),
                 GroupSections.splitHomes(state.groups().current(), change),
@@ -149,10 +151,12 @@ public final class Redistribution {
         // Each former partition has its own copy of a message for many subscribers; the new one needs only one.
         MessageInterner messages = new MessageInterner();
         List<SessionState> sessions = new ArrayList<>();
+        List<LastConnections.Moved> connections = new ArrayList<>();
         for (ByteReader in : fragments) {
             QueueDecoder decoder = new QueueDecoder(in, FormatVersion.NEWEST, messages::intern);
             state.sessions().audiences().merge(decoder);
             sessions.addAll(SessionRedistribution.read(state.sessions(), decoder));
+            connections.addAll(LastConnections.readMoved(in));
             state.sessions().cursors().read(in);
             state.groups().legacy().merge(decoder);
             GroupSections.read(state.groups().current(), decoder);
@@ -164,6 +168,7 @@ public final class Redistribution {
             state.delayed().merge(in);
         }
         SessionRedistribution.merge(state.sessions(), sessions);
+        SessionRedistribution.mergeConnections(state.sessions(), connections);
     }
 
     /** Builds the bucket of a new partition from its fragments. */

@@ -85,6 +85,23 @@ enum SnapshotSection {
         void read(BucketState state, ByteReader in) {
             state.sessions().cursors().read(in);
         }
+    },
+    /** What the records of clients' last connections share, and the records of clients without a session. */
+    LAST_CONNECTIONS {
+        @Override
+        boolean isPresent(BucketState state) {
+            return !state.sessions().lastConnections().isEmpty();
+        }
+
+        @Override
+        void write(BucketState state, ByteWriter out) {
+            state.sessions().lastConnections().write(out);
+        }
+
+        @Override
+        void read(BucketState state, ByteReader in) {
+            state.sessions().lastConnections().read(in);
+        }
     };
 
     private static final int END = 0;

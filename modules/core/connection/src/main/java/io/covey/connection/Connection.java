@@ -778,4 +778,9 @@ public final class Connection {
     private LiveSession live() {
         return Objects.requireNonNull(live);
     }
+
+    /** Returns the cluster time of the client's last packet. A pause in reading counts as activity. */
+    public long lastPacketMillis() {
+        return keepAlive.lastPacketMillis();
+    }
 }

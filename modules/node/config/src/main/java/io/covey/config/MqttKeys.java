@@ -290,6 +290,21 @@ public final class MqttKeys {
             .reloadableFromFile()
             .list("");
 
+    public static final Key<Boolean> LAST_SEEN = KEYS.define("mqtt.last-seen.enabled")
+            .describe("whether each client's last connection is stored; see docs/guides/operate/last-seen.md")
+            .bool(true);
+
+    public static final Key<Duration> LAST_SEEN_RETENTION = KEYS.define("mqtt.last-seen.retention")
+            .describe(
+                    "how long the last connection of a client without a session is kept; 0: only as long as the session")
+            .duration(Unit.SECONDS, 7 * 86_400, 0, 3_650 * 86_400);
+
+    public static final Key<Long> LAST_SEEN_BYTES = KEYS.define("mqtt.last-seen.bytes")
+            .describe("maximum memory for the last connections of clients without a session; the oldest are evicted;"
+                    + " 0: 1/32 of the heap")
+            .tuning()
+            .size(0, 0, 1L << 40);
+
     public static final Key<Duration> SESSION_STUCK_AFTER = KEYS.define("mqtt.session.stuck-after")
             .describe("a session counts as stuck if it has queued messages and a free in-flight window but"
                     + " receives nothing for this long; the node then logs what it waits for")

@@ -179,6 +179,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
                     reason.name().toLowerCase(Locale.ROOT));
         }
         meters.register(Metric.ORIGINS_FORGOTTEN, () -> owned.get().losses().forgottenOrigins());
+        meters.register(Metric.LAST_SEEN_EVICTED, () -> owned.get().losses().lastConnections());
         meters.register(Metric.WILLS_PENDING, () -> owned.get().outbox());
         meters.register(Metric.BUCKETS_BYTES, heldBytes::getAsLong);
         meters.register(Metric.BUCKETS_LIMIT_BYTES, () -> heldBytesMax);

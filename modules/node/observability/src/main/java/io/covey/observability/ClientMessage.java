@@ -15,6 +15,7 @@ public enum ClientMessage {
             "a new connection with the same client id took over the session",
             "Give each device a unique client id, unless the same device reconnected"),
     NODE_STOPPED("the node shut down", ""),
+    NODE_LOST("the node failed", ""),
     REBALANCED("a rebalance closed the connection", ""),
     NODE_ISOLATED("the node lost contact with the cluster", "Check /health/ready"),
     MEMORY_FULL(

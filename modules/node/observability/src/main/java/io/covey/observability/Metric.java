@@ -644,6 +644,11 @@ public enum Metric {
             "times that an owned partition evicted deduplication state; from format version 15, only that of sources,"
                     + " republish sinks and replays, or a REST message id that has failed for an hour",
             "Growing: retries may be delivered twice. See docs/internals/internal-limits.md."),
+    LAST_SEEN_EVICTED(
+            Kind.GAUGE,
+            "mqtt_last_seen_evicted",
+            "last connections of clients without a session that the owned partitions have evicted for lack of memory",
+            "Growing: such clients are forgotten before mqtt.last-seen.retention. Raise mqtt.last-seen.bytes."),
     STUCK_SESSIONS(
             Kind.GAUGE,
             "mqtt_stuck_sessions",

@@ -1,5 +1,6 @@
 package io.covey.access;
 
+import io.covey.bucket.model.seen.ConnectionOrigin;
 import io.covey.tls.Fingerprints;
 import io.covey.tls.OpenSslNames;
 import java.security.cert.X509Certificate;
@@ -18,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  * lower-case short names, such as cn and ou.
  */
 public final class CertificateAttributes {
-    public static final String SERIAL = "cert_serial";
+    public static final String SERIAL = ConnectionOrigin.Certificate.SERIAL;
     public static final String FINGERPRINT = "cert_fingerprint";
-    public static final String ISSUER = "cert_issuer";
+    public static final String ISSUER = ConnectionOrigin.Certificate.ISSUER;
 
     /** Its value is a time in ISO 8601. */
-    public static final String EXPIRES = "cert_expires";
+    public static final String EXPIRES = ConnectionOrigin.Certificate.EXPIRES;
 
     private static final Set<String> DETAILS = Set.of(SERIAL, FINGERPRINT, ISSUER, EXPIRES);
 

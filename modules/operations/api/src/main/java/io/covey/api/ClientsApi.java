@@ -29,6 +29,10 @@ public final class ClientsApi {
     public static final Endpoint<ClientQuery, ClientList> LIST = Endpoint.get("/api/v1/clients")
             .id("getClients")
             .summary("List connected and offline clients, ordered by client id")
+            .description(
+                    "A search by user, address, listener, protocol, certificate or silentSeconds also lists the offline clients"
+                            + " whose sessions have ended.")
+            .error(409, "silentSeconds needs a completed upgrade")
             .build(ClientQuery.class, ClientList.class);
 
     public static final Endpoint<BulkAction, ActionResult> ACT_ON_ALL = Endpoint.post("/api/v1/clients/actions")
@@ -45,6 +49,13 @@ public final class ClientsApi {
             .summary("Get a client's session, connection and history")
             .error(404, "The client does not exist")
             .build(ClientPath.class, Client.class);
+
+    public static final Endpoint<ClientPath, ClientSummary> LAST_CONNECTION = Endpoint.get(
+                    "/api/v1/clients/{clientId}/last-connection")
+            .id("getClientLastConnection")
+            .summary("Get a client's last connection, even if its session has ended")
+            .error(404, "The client has neither a session nor a stored connection")
+            .build(ClientPath.class, ClientSummary.class);
 
     public static final Endpoint<QueueQuery, QueuePage> QUEUE = Endpoint.get("/api/v1/clients/{clientId}/queue")
             .id("getClientsClientidQueue")
@@ -105,7 +116,14 @@ public final class ClientsApi {
             @Doc("only clients whose latest certificate has expired, or expires within this many seconds")
             @Range(min = 0, max = 3_162_240_000L)
             @Nullable
-            Long certificateExpiresSeconds) {}
+            Long certificateExpiresSeconds,
+
+            @Doc(
+                    "only offline clients that were last seen at least this many seconds ago, and sessions of this age that"
+                            + " have never had a connection")
+            @Range(min = 0, max = 3_162_240_000L)
+            @Nullable
+            Long silentSeconds) {}
 
     /** The request of {@link #LIST}. */
     public record ClientQuery(
@@ -156,6 +174,8 @@ public final class ClientsApi {
             @Doc("the time of the disconnect; null while the client is connected (RFC 3339)") @Nullable
             Instant disconnectedAt,
 
+            @JsonUnwrapped LastSeen lastSeen,
+
             @Doc("the Session Expiry Interval; null if the session never expires") @Nullable
             Long expirySeconds,
 
@@ -169,10 +189,38 @@ public final class ClientsApi {
             @Doc("the number of messages dropped because the queue reached a limit")
             long dropped) {}
 
+    /** When and how an offline client left. */
+    public record LastSeen(
+            @Doc(
+                    "when the last packet of an offline client arrived; after a node failure, when the node failed (RFC 3339)")
+            @Nullable
+            Instant lastSeenAt,
+
+            @Doc("the reason of the disconnect, as in the client event, such as normal, keepalive_timeout or node_lost")
+            @Nullable
+            String disconnectReason,
+
+            @Doc("the cause of the disconnect, in English") @OmitIfNull @Nullable
+            String disconnectCause,
+
+            @Doc("identifies the cause, for a translation") @OmitIfNull @Nullable
+            String disconnectCauseId,
+
+            @Doc(
+                    "from when the Session Expiry Interval and awaySeconds count; after an outage of the whole cluster, this is its recovery")
+            @Nullable
+            Instant expiryStartedAt,
+
+            @Doc("true if the session was created in advance, and its client has never connected") @OmitIfNull @Nullable
+            Boolean neverConnected,
+
+            @Doc("true if the client has no session any more") @OmitIfNull @Nullable
+            Boolean sessionEnded) {}
+
     /** The latest connection of a client. */
     public record ClientContact(
             @Doc("the authenticated user of the last connection; null if the client is anonymous or the connection is "
-                    + "in no node's history")
+                    + "unknown")
             @Nullable
             String user,
 
@@ -197,9 +245,8 @@ public final class ClientsApi {
             @Doc("the node of the current or last connection, if known") @Nullable
             String node,
 
-            @Doc("whether the last connection is in a node's history. A node loses its history on restart;"
-                    + " user, address, listener, protocol and node are then null, and filters on them do not "
-                    + "match the client")
+            @Doc("whether the last connection is known. If not, user, address, listener, protocol and node are null,"
+                    + " and filters on them do not match the client")
             boolean contactKnown,
 
             @Doc("the start of the last connection, if known (RFC 3339)") @Nullable

@@ -12,6 +12,7 @@ import io.covey.testkit.client.SimulatedEventReader;
 import io.covey.testkit.client.SimulatedFeature;
 import io.covey.testkit.client.SimulatedFleet;
 import io.covey.testkit.client.SimulatedJobs;
+import io.covey.testkit.client.SimulatedLastSeen;
 import io.covey.testkit.client.SimulatedReceipts;
 import io.covey.testkit.client.SimulatedTenants;
 import io.covey.testkit.cluster.FaultInjector;
@@ -322,6 +323,9 @@ public final class ClusterSimulation {
         }
         if (SimulatedReceipts.arePartOf(seed, tampering, scenario, workers)) {
             return new SimulatedReceipts(world, scenario, tampering);
+        }
+        if (SimulatedLastSeen.isPartOf(seed, tampering)) {
+            return new SimulatedLastSeen(world);
         }
         if (SimulatedBroadcasts.arePartOf(seed, tampering, scenario)) {
             return new SimulatedBroadcasts(world, scenario, tampering);

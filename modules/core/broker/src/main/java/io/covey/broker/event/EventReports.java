@@ -22,7 +22,6 @@ import io.covey.routing.Subscription;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -149,14 +148,7 @@ public final class EventReports {
             return null;
         }
         identify(connection);
-        return switch (reason) { // EMQX's names where it has them
-            case SUCCESS -> "normal";
-            case UNSPECIFIED_ERROR -> "tcp_closed";
-            case KEEP_ALIVE_TIMEOUT -> "keepalive_timeout";
-            case SESSION_TAKEN_OVER -> ClientEvent.Disconnected.TAKEN_OVER;
-            case ADMINISTRATIVE_ACTION -> "kicked";
-            default -> reason.name().toLowerCase(Locale.ROOT);
-        };
+        return ClientEvent.Disconnected.reasonOf(reason);
     }
 
     /** Reports a subscription of a transient session. */

@@ -3,6 +3,7 @@ package io.covey.broker.operator;
 import io.covey.broker.link.LiveConnection;
 import io.covey.bucket.command.Result.SessionDescription;
 import io.covey.bucket.model.DeliveryWait;
+import io.covey.bucket.model.seen.LastConnection;
 import io.covey.connection.ConnectionSnapshot;
 import io.covey.routing.Subscription;
 import java.util.List;
@@ -21,6 +22,11 @@ public record SessionReport(
     /** Returns the subscriptions, from the bucket or from the connection. */
     public List<Subscription> subscriptions() {
         return session.subscriptions().isEmpty() && live != null ? live.subscriptions() : session.subscriptions();
+    }
+
+    /** Returns when the client's connection closed, or when its session was created; -1 while it is connected. */
+    public long disconnectedAtMillis() {
+        return LastConnection.disconnectedAtMillis(session.last(), session.disconnectedAtMillis());
     }
 
     /** Returns the number of messages that have not been sent yet. Those in flight or withheld do not count. */

@@ -91,6 +91,7 @@ public final class ClientEffects implements ConnectionEffects, ClientName {
     @Override
     public void open(OpenRequest request) {
         bridge = request.connect().bridge();
+
         cleanStart = request.cleanStart();
         keepAliveSeconds = request.connect().keepAliveSeconds();
         expirySeconds = request.expirySeconds();
@@ -116,6 +117,15 @@ public final class ClientEffects implements ConnectionEffects, ClientName {
                 connectedAtMillis,
                 new ClientDetails.Options(
                         level, bridge, cleanStart, keepAliveSeconds, client.receiveMaximum(), expirySeconds));
+    }
+
+    /** Returns whether the broker has assigned the client id. */
+    boolean hasAssignedId() {
+        return clientId.isEmpty();
+    }
+
+    long connectedAtMillis() {
+        return connectedAtMillis;
     }
 
     @Override

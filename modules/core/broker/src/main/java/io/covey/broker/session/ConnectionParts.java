@@ -2,6 +2,7 @@ package io.covey.broker.session;
 
 import io.covey.broker.delivery.DeliveryProgress;
 import io.covey.broker.delivery.SlowConsumers;
+import io.covey.broker.event.ConnectionRecorder;
 import io.covey.broker.memory.ClientMemory;
 import io.covey.broker.publish.PublishPipeline;
 import io.covey.broker.shared.GroupMember;
@@ -35,4 +36,6 @@ public interface ConnectionParts {
     SessionOpener opener(ShardConnection client, WireOutput output, Connection protocol);
 
     ConnectionTeardown teardown(ShardConnection client, ClientReceiver receiver, PublishPipeline pipeline);
+
+    ConnectionRecorder recorder();
 }

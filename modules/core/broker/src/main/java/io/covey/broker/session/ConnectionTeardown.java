@@ -5,6 +5,7 @@ import io.covey.broker.link.Channels;
 import io.covey.broker.publish.PublishPipeline;
 import io.covey.broker.takeover.SessionOwnership;
 import io.covey.bucket.command.Command;
+import io.covey.bucket.model.seen.ConnectionEnd;
 import io.covey.connection.spi.DisconnectInfo;
 import io.covey.connection.spi.SharedDeliveryCallback;
 import io.covey.control.EventLoop;
@@ -29,6 +30,7 @@ public final class ConnectionTeardown {
     private final ClientReceiver receiver;
     private final PublishPipeline pipeline;
     private @Nullable DisconnectInfo closing;
+    private @Nullable ConnectionEnd recorded;
     /** Only a superseded connection reports no close, and so no reason. */
     private ReasonCode reason = ReasonCode.SESSION_TAKEN_OVER;
     /** Whether the CloseSession command is in flight. */
@@ -80,6 +82,7 @@ public final class ConnectionTeardown {
     void close(DisconnectInfo end, ReasonCode closeReason, boolean hasWill) {
         closing = end;
         reason = closeReason;
+        recorded = connection.endRecord(closeReason);
         if (end.expirySeconds() >= 0 || hasWill && !end.publishWill()) {
             // The client's DISCONNECT changed the session expiry or discarded the will. Report that immediately, so
             // that the next connection sees it.
@@ -96,7 +99,8 @@ public final class ConnectionTeardown {
                     end.expirySeconds(),
                     end.publishWill(),
                     end.lastSentSequence(),
-                    eventReports.disconnecting(connection, reason));
+                    eventReports.disconnecting(connection, reason),
+                    recorded);
             closing = null;
             reporting = true;
             receiver.queue.flushAcknowledgements(); // they must reach the bucket before the close

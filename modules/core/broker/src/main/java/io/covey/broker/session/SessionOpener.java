@@ -387,7 +387,8 @@ public final class SessionOpener {
                 output.queueLimits(),
                 owner(),
                 client.takeDetails(),
-                sessionUser != null && status.hasFormat(FormatVersion.OWNERS) ? credential.aliases() : List.of()));
+                sessionUser != null && status.hasFormat(FormatVersion.OWNERS) ? credential.aliases() : List.of(),
+                client.startRecord()));
     }
 
     /** Without aliases, a session could not pass from a user to its attribute, and the user would be locked out. */

@@ -3,6 +3,7 @@ package io.covey.broker.session;
 import io.covey.broker.delivery.DeliveryProgress;
 import io.covey.broker.delivery.QueueConsumer;
 import io.covey.broker.delivery.Receiver;
+import io.covey.broker.event.ConnectionRecorder;
 import io.covey.broker.event.EventReports;
 import io.covey.broker.event.EventSource;
 import io.covey.broker.lane.Lane;
@@ -25,6 +26,8 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.event.ClientDetails;
+import io.covey.bucket.model.seen.ConnectionEnd;
+import io.covey.bucket.model.seen.ConnectionStart;
 import io.covey.connection.Connection;
 import io.covey.connection.delivery.OutboundDeliveries;
 import io.covey.connection.spi.Credential;
@@ -49,7 +52,12 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>OVER</td><td>nothing is left to do</td></tr></table>
  */
 public final class ShardConnection
-        implements Contender, EventSource, QueueConsumer.Session, ManagedClient.Session, ClientMemory.Client {
+        implements Contender,
+                EventSource,
+                ConnectionRecorder.Subject,
+                QueueConsumer.Session,
+                ManagedClient.Session,
+                ClientMemory.Client {
     private final ShardClock clock;
     private final ActiveTracer tracing;
     private final Lanes lanes;
@@ -409,6 +417,28 @@ public final class ShardConnection
     @Override
     public @Nullable ClientDetails takeDetails() {
         return effects.takeDetails();
+    }
+
+    @Override
+    public long connectedAtMillis() {
+        return effects.connectedAtMillis();
+    }
+
+    @Override
+    public boolean hasLastingId() {
+        return !output.isInProcess() && !effects.hasAssignedId();
+    }
+
+    /** Returns what the bucket records when it opens the session, or null. */
+    @Nullable
+    ConnectionStart startRecord() {
+        return parts.recorder().start(this);
+    }
+
+    /** Returns what the bucket records about a connection that closes now, or null. */
+    @Nullable
+    ConnectionEnd endRecord(ReasonCode reason) {
+        return parts.recorder().end(this, reason, connection.lastPacketMillis(), clock.nowMillis());
     }
 
     // Closing.

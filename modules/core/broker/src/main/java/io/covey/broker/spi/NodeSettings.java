@@ -54,8 +54,13 @@ public record NodeSettings(
      * @param tickMillis how often a bucket's time advances
      * @param reconcileMillis how often the messages that buckets handed out are compared with those that arrived
      * @param stuckMillis how long a session may have deliverable messages without progress before it counts as stuck
+     * @param lastSeen what buckets keep about clients' last connections
      */
-    public record Maintenance(int tickMillis, int reconcileMillis, int stuckMillis) {}
+    public record Maintenance(int tickMillis, int reconcileMillis, int stuckMillis, LastSeenSettings lastSeen) {
+        public Maintenance(int tickMillis, int reconcileMillis, int stuckMillis) {
+            this(tickMillis, reconcileMillis, stuckMillis, LastSeenSettings.DEFAULT);
+        }
+    }
 
     /**
      * The limits of a persistent session's queue.
@@ -160,6 +165,12 @@ public record NodeSettings(
     /** Returns a copy with another stuck timeout, and a reconcile interval that is short enough for it. */
     public NodeSettings withStuckAfter(int millis) {
         int reconcileMillis = Math.max(1, Math.min(maintenance.reconcileMillis, millis / 2));
-        return with(new Maintenance(maintenance.tickMillis, reconcileMillis, millis));
+        return with(new Maintenance(maintenance.tickMillis, reconcileMillis, millis, maintenance.lastSeen));
+    }
+
+    /** Returns a copy with other settings for the records of clients' last connections. */
+    public NodeSettings with(LastSeenSettings other) {
+        return with(
+                new Maintenance(maintenance.tickMillis, maintenance.reconcileMillis, maintenance.stuckMillis, other));
     }
 }

@@ -9,6 +9,7 @@ import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.GroupLayout;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.model.seen.LastConnection;
 import io.covey.bucket.share.QueueSize;
 import io.covey.bucket.tenant.SharedBacklog;
 import io.covey.bucket.tenant.TenantUsage;
@@ -39,6 +40,7 @@ public final class ResultCodec {
     private static final int WITH_USER = 8;
     private static final int WITHHOLDS = 16;
     private static final int WITH_CURSORS = 32;
+    private static final int WITH_LAST_CONNECTION = 64;
 
     private ResultCodec() {}
 
@@ -607,7 +609,8 @@ public final class ResultCodec {
                         : SESSION_PRESENT
                                 | (session.prepared() ? PREPARED : 0)
                                 | (session.queue().withheld() == 0 ? 0 : WITHHOLDS)
-                                | (session.user() == null ? 0 : WITH_USER));
+                                | (session.user() == null ? 0 : WITH_USER)
+                                | (session.last() == null ? 0 : WITH_LAST_CONNECTION));
         if (session == null) {
             return out;
         }
@@ -626,7 +629,10 @@ public final class ResultCodec {
             out.varInt(queue.withheld());
         }
         out.varInt(session.receivedUnreleased());
-        return session.user() == null ? out : out.string(session.user());
+        if (session.user() != null) {
+            out.string(session.user());
+        }
+        return session.last() == null ? out : session.last().write(out);
     }
 
     private static Result readDescribed(ByteReader in) {
@@ -651,7 +657,8 @@ public final class ResultCodec {
                         (flags & WITHHOLDS) == 0 ? 0 : in.varInt()),
                 in.varInt(),
                 (flags & PREPARED) != 0,
-                (flags & WITH_USER) == 0 ? null : in.string()));
+                (flags & WITH_USER) == 0 ? null : in.string(),
+                (flags & WITH_LAST_CONNECTION) == 0 ? null : LastConnection.read(in)));
     }
 
     private static ByteWriter writeQos2Received(ByteWriter out, Result.Qos2Received received) {

@@ -6,6 +6,8 @@ import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.model.Will;
 import io.covey.bucket.model.event.ClientDetails;
+import io.covey.bucket.model.seen.ConnectionEnd;
+import io.covey.bucket.model.seen.ConnectionStart;
 import io.covey.bucket.tenant.DeferralFence;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -97,6 +99,7 @@ public sealed interface Command {
      * @param client null unless something selects client events
      * @param aliases other names that the client has proved. A session that is bound to one passes to {@code user}.
      *     Any needs {@link FormatVersion#OWNERS}
+     * @param start what to record about the connection, or null for nothing
      */
     record OpenSession(
             String clientId,
@@ -109,7 +112,8 @@ public sealed interface Command {
             QueueLimits queue,
             @Nullable String user,
             @Nullable ClientDetails client,
-            List<String> aliases)
+            List<String> aliases,
+            @Nullable ConnectionStart start)
             implements Command {
         /**
          * The {@code user} of a client without an authenticated user. It cannot open a bound session and binds none.
@@ -130,6 +134,34 @@ public sealed interface Command {
          * sender's own shard. The sender retries with the ticket only if its client still waits.
          */
         public static final long UNCONFIRMED = -2;
+
+        /** Creates a command that records nothing about the connection. */
+        public OpenSession(
+                String clientId,
+                ShardAddress owner,
+                boolean cleanStart,
+                long expirySeconds,
+                int receiveMaximum,
+                @Nullable Will will,
+                long ticket,
+                QueueLimits queue,
+                @Nullable String user,
+                @Nullable ClientDetails client,
+                List<String> aliases) {
+            this(
+                    clientId,
+                    owner,
+                    cleanStart,
+                    expirySeconds,
+                    receiveMaximum,
+                    will,
+                    ticket,
+                    queue,
+                    user,
+                    client,
+                    aliases,
+                    null);
+        }
 
         /** Creates a command without aliases. */
         public OpenSession(
@@ -210,7 +242,8 @@ public sealed interface Command {
                     + (aliases.isEmpty()
                             ? 0
                             : 2L * aliases.stream().mapToLong(String::length).sum())
-                    + (client == null ? 0 : client.bytes());
+                    + (client == null ? 0 : client.bytes())
+                    + (start == null ? 0 : start.origin().bytes());
         }
 
         /** Returns a copy of this command with the given ticket, for the retry of the same CONNECT. */
@@ -226,7 +259,8 @@ public sealed interface Command {
                     queue,
                     user,
                     client,
-                    aliases);
+                    aliases,
+                    start);
         }
 
         @Override
@@ -236,6 +270,9 @@ public sealed interface Command {
 
         @Override
         public int formatMin() {
+            if (start != null) {
+                return FormatVersion.LAST_CONNECTIONS;
+            }
             if (ticket == UNCONFIRMED) {
                 return FormatVersion.CONFIRMED_CONNECTS;
             }
@@ -244,6 +281,9 @@ public sealed interface Command {
 
         @Override
         public int tag() {
+            if (start != null) {
+                return CommandType.OPEN_RECORDED_TAG;
+            }
             if (!aliases.isEmpty()) {
                 return CommandType.OPEN_WITH_ALIASES_TAG;
             }
@@ -267,26 +307,31 @@ public sealed interface Command {
             if (tag() != type().tag()) {
                 queue.write(out);
             }
-            if (client != null || !aliases.isEmpty()) {
+            boolean withAliases = start != null || !aliases.isEmpty();
+            if (client != null || withAliases) {
                 out.bool(user != null);
             }
             if (user != null) {
                 out.string(user);
             }
-            if (!aliases.isEmpty()) {
+            if (withAliases) {
                 out.bool(client != null);
             }
             if (client != null) {
                 client.write(out);
             }
-            if (!aliases.isEmpty()) {
+            if (withAliases) {
                 ListCodec.write(aliases, ByteWriter::string, out);
+            }
+            if (start != null) {
+                start.write(out);
             }
         }
 
         static OpenSession read(ByteReader in, int tag, int format) {
             boolean withClient = tag == CommandType.OPEN_WITH_CLIENT_TAG;
-            boolean withAliases = tag == CommandType.OPEN_WITH_ALIASES_TAG;
+            boolean recorded = tag == CommandType.OPEN_RECORDED_TAG;
+            boolean withAliases = recorded || tag == CommandType.OPEN_WITH_ALIASES_TAG;
             return new OpenSession(
                     in.string(),
                     ShardAddress.read(in),
@@ -300,7 +345,8 @@ public sealed interface Command {
                             ? in.string()
                             : null,
                     withClient || (withAliases && in.bool()) ? ClientDetails.read(in) : null,
-                    withAliases ? ListCodec.read(in, ByteReader::string) : List.of());
+                    withAliases ? ListCodec.read(in, ByteReader::string) : List.of(),
+                    recorded ? ConnectionStart.read(in) : null);
         }
     }
 
@@ -313,6 +359,7 @@ public sealed interface Command {
      * @param lastSentSequence the highest sequence sent to the client, or -1 if unknown, in which case all dispatched
      *     messages count as sent
      * @param reason the reason in the client event, or null unless something selects client events
+     * @param end what to record about the connection, or null for nothing
      */
     record CloseSession(
             String clientId,
@@ -320,8 +367,20 @@ public sealed interface Command {
             long expirySeconds,
             boolean publishWill,
             long lastSentSequence,
-            @Nullable String reason)
+            @Nullable String reason,
+            @Nullable ConnectionEnd end)
             implements Command {
+        /** Creates a command that records nothing about the connection. */
+        public CloseSession(
+                String clientId,
+                long epoch,
+                long expirySeconds,
+                boolean publishWill,
+                long lastSentSequence,
+                @Nullable String reason) {
+            this(clientId, epoch, expirySeconds, publishWill, lastSentSequence, reason, null);
+        }
+
         /** Creates a command that raises no client event. */
         public CloseSession(
                 String clientId, long epoch, long expirySeconds, boolean publishWill, long lastSentSequence) {
@@ -339,7 +398,15 @@ public sealed interface Command {
         }
 
         @Override
+        public int formatMin() {
+            return end == null ? ANY_FORMAT : FormatVersion.LAST_CONNECTIONS;
+        }
+
+        @Override
         public int tag() {
+            if (end != null) {
+                return CommandType.CLOSE_RECORDED_TAG;
+            }
             return reason == null ? type().tag() : CommandType.CLOSE_WITH_REASON_TAG;
         }
 
@@ -350,19 +417,27 @@ public sealed interface Command {
                     .i64(expirySeconds)
                     .bool(publishWill)
                     .i64(lastSentSequence);
+            if (end != null) {
+                out.bool(reason != null);
+            }
             if (reason != null) {
                 out.string(reason);
+            }
+            if (end != null) {
+                end.write(out);
             }
         }
 
         static CloseSession read(ByteReader in, int tag) {
+            boolean recorded = tag == CommandType.CLOSE_RECORDED_TAG;
             return new CloseSession(
                     in.string(),
                     in.varLong(),
                     in.i64(),
                     in.bool(),
                     in.i64(),
-                    tag == CommandType.CLOSE_WITH_REASON_TAG ? in.string() : null);
+                    tag == CommandType.CLOSE_WITH_REASON_TAG || (recorded && in.bool()) ? in.string() : null,
+                    recorded ? ConnectionEnd.read(in) : null);
         }
     }
 

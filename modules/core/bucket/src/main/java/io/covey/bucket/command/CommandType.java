@@ -39,6 +39,7 @@ public enum CommandType {
     CHOOSE_PATHS(114),
     RECORD_EVENTS(25),
     IDENTIFY_CLIENT(26),
+    RECORD_CONNECTION(182),
     REPORT_EVENT(27),
     REPORT_OUTCOME(50),
     RELEASE_UNACKNOWLEDGED(51),
@@ -119,6 +120,12 @@ public enum CommandType {
     /** The tag of a {@link #CLOSE_SESSION} command that also carries a reason. */
     public static final int CLOSE_WITH_REASON_TAG = 29;
 
+    /** The tag of an {@link #OPEN_SESSION} command like {@link #OPEN_WITH_ALIASES_TAG} that also records the connection. */
+    public static final int OPEN_RECORDED_TAG = 180;
+
+    /** The tag of a {@link #CLOSE_SESSION} command that also carries an optional reason, and how the connection ended. */
+    public static final int CLOSE_RECORDED_TAG = 181;
+
     /** The tag of a {@link #SUBSCRIBE} command with separate copies or QoS 0 queueing, which an older release must not replay. */
     public static final int SUBSCRIBE_WITH_COPIES_TAG = 30;
 
@@ -160,6 +167,8 @@ public enum CommandType {
         register(OPEN_WITH_CLIENT_TAG, OPEN_SESSION);
         register(OPEN_WITH_ALIASES_TAG, OPEN_SESSION);
         register(CLOSE_WITH_REASON_TAG, CLOSE_SESSION);
+        register(OPEN_RECORDED_TAG, OPEN_SESSION);
+        register(CLOSE_RECORDED_TAG, CLOSE_SESSION);
         register(SUBSCRIBE_WITH_COPIES_TAG, SUBSCRIBE);
         register(SUBSCRIBE_WITH_CURSORS_TAG, SUBSCRIBE);
         register(ENQUEUE_WITH_CURSORS_TAG, ENQUEUE_RETAINED);
@@ -245,6 +254,7 @@ public enum CommandType {
             case CHOOSE_PATHS -> Command.ChoosePaths.read(in);
             case RECORD_EVENTS -> EventCommand.RecordEvents.read(in);
             case IDENTIFY_CLIENT -> EventCommand.IdentifyClient.read(in);
+            case RECORD_CONNECTION -> EventCommand.RecordConnection.read(in);
             case REPORT_EVENT -> EventCommand.ReportEvent.read(in);
             case REPORT_OUTCOME -> EventCommand.ReportOutcome.read(in);
             case RELEASE_UNACKNOWLEDGED -> EventCommand.ReleaseUnacknowledged.read(in);

@@ -1,8 +1,10 @@
 package io.covey.bucket.command;
 
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.event.ClientDetails;
 import io.covey.bucket.model.event.ClientEvent;
 import io.covey.bucket.model.event.DeliveryOutcome;
+import io.covey.bucket.model.seen.ConnectionStart;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import java.util.UUID;
@@ -53,6 +55,33 @@ public sealed interface EventCommand extends Command.EventBase {
 
         static IdentifyClient read(ByteReader in) {
             return new IdentifyClient(in.string(), in.varLong(), ClientDetails.read(in));
+        }
+    }
+
+    /** Records a connection that was opened before the cluster had {@link FormatVersion#LAST_CONNECTIONS}. */
+    record RecordConnection(String clientId, long epoch, ConnectionStart start) implements EventCommand {
+        @Override
+        public long sizeBytes() {
+            return BYTES + start.origin().bytes();
+        }
+
+        @Override
+        public CommandType type() {
+            return CommandType.RECORD_CONNECTION;
+        }
+
+        @Override
+        public int formatMin() {
+            return FormatVersion.LAST_CONNECTIONS;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            start.write(out.string(clientId).varLong(epoch));
+        }
+
+        static RecordConnection read(ByteReader in) {
+            return new RecordConnection(in.string(), in.varLong(), ConnectionStart.read(in));
         }
     }
 

@@ -4,6 +4,7 @@ import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.GroupLayout;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.model.seen.LastConnection;
 import io.covey.bucket.share.QueueSize;
 import io.covey.bucket.tenant.DeferralPath;
 import io.covey.bucket.tenant.SharedBacklog;
@@ -19,6 +20,7 @@ import io.covey.routing.RoutePage;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.Subscription;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The result of one {@link Command}. The sender must not act on it until all backups have confirmed the batch. */
@@ -710,28 +712,79 @@ public sealed interface Result {
             int subscriptions,
             int queueMessages,
             long queueBytes,
-            long droppedByQueueLimit) {
+            long droppedByQueueLimit,
+            Trait trait,
+            @Nullable LastConnection last) {
+        private static final int CONNECTED = 1;
+        private static final int WITH_LAST = 2;
+        private static final int TRAIT_SHIFT = 2;
+
+        /** What sets a client apart from one with an ordinary session. The ordinals are serialized. */
+        public enum Trait {
+            NONE,
+            /** The session was created in advance, and has never had a connection. */
+            PREPARED,
+            /** The session has ended, and only the client's last connection is known. */
+            ENDED
+        }
+
+        /** Summarizes a session without a recorded connection. */
+        public SessionSummary(
+                String clientId,
+                boolean connected,
+                long disconnectedAtMillis,
+                long expirySeconds,
+                int subscriptions,
+                int queueMessages,
+                long queueBytes,
+                long droppedByQueueLimit) {
+            this(
+                    clientId,
+                    connected,
+                    disconnectedAtMillis,
+                    expirySeconds,
+                    subscriptions,
+                    queueMessages,
+                    queueBytes,
+                    droppedByQueueLimit,
+                    Trait.NONE,
+                    null);
+        }
+
+        /** Summarizes a client whose session has ended. */
+        public static SessionSummary ended(String clientId, LastConnection last) {
+            long disconnectedAtMillis = Objects.requireNonNull(last.end()).disconnectedAtMillis();
+            return new SessionSummary(clientId, false, disconnectedAtMillis, 0, 0, 0, 0, 0, Trait.ENDED, last);
+        }
+
         public void write(ByteWriter out) {
             out.string(clientId)
-                    .bool(connected)
+                    .u8((connected ? CONNECTED : 0) | (last == null ? 0 : WITH_LAST) | (trait.ordinal() << TRAIT_SHIFT))
                     .i64(disconnectedAtMillis)
                     .varLong(expirySeconds)
                     .varInt(subscriptions)
                     .varInt(queueMessages)
                     .varLong(queueBytes)
                     .varLong(droppedByQueueLimit);
+            if (last != null) {
+                last.write(out);
+            }
         }
 
         public static SessionSummary read(ByteReader in) {
+            String clientId = in.string();
+            int flags = in.u8();
             return new SessionSummary(
-                    in.string(),
-                    in.bool(),
+                    clientId,
+                    (flags & CONNECTED) != 0,
                     in.i64(),
                     in.varLong(),
                     in.varInt(),
                     in.varInt(),
                     in.varLong(),
-                    in.varLong());
+                    in.varLong(),
+                    Trait.values()[flags >> TRAIT_SHIFT],
+                    (flags & WITH_LAST) == 0 ? null : LastConnection.read(in));
         }
     }
 
@@ -991,7 +1044,34 @@ public sealed interface Result {
             QueueStatistics queue,
             int receivedUnreleased,
             boolean prepared,
-            @Nullable String user) {
+            @Nullable String user,
+            @Nullable LastConnection last) {
+        /** Describes a session without a recorded connection. */
+        public SessionDescription(
+                String clientId,
+                long epoch,
+                @Nullable ShardAddress owner,
+                long expirySeconds,
+                long disconnectedAtMillis,
+                List<Subscription> subscriptions,
+                QueueStatistics queue,
+                int receivedUnreleased,
+                boolean prepared,
+                @Nullable String user) {
+            this(
+                    clientId,
+                    epoch,
+                    owner,
+                    expirySeconds,
+                    disconnectedAtMillis,
+                    subscriptions,
+                    queue,
+                    receivedUnreleased,
+                    prepared,
+                    user,
+                    null);
+        }
+
         /** Describes an unbound session that has had a connection. */
         public SessionDescription(
                 String clientId,

@@ -5,6 +5,7 @@ import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The criteria of a session search. A session must meet all of them.
@@ -14,6 +15,7 @@ import java.util.Locale;
  * @param queued whether the session must have waiting messages
  * @param dropped whether the queue must have dropped messages because of a limit
  * @param offlineMillisMin the minimum offline time, used with {@link ConnectionState#AWAY}
+ * @param connection the criteria for the last connection, or null for none
  */
 public record SessionFilter(
         String clientIds,
@@ -21,7 +23,10 @@ public record SessionFilter(
         ConnectionState presence,
         boolean queued,
         boolean dropped,
-        long offlineMillisMin) {
+        long offlineMillisMin,
+        @Nullable ConnectionFilter connection) {
+    private static final int WITH_CONNECTION = 128;
+
     /** Selects sessions by connection state. The ordinals are serialized, so do not reorder the constants. */
     public enum ConnectionState {
         ANY,
@@ -40,24 +45,59 @@ public record SessionFilter(
         only = List.copyOf(only);
     }
 
+    /** Creates a filter that ignores the last connection. */
+    public SessionFilter(
+            String clientIds,
+            List<String> only,
+            ConnectionState presence,
+            boolean queued,
+            boolean dropped,
+            long offlineMillisMin) {
+        this(clientIds, only, presence, queued, dropped, offlineMillisMin, null);
+    }
+
+    /** Returns a copy of this filter with criteria for the last connection. */
+    public SessionFilter with(ConnectionFilter criteria) {
+        return new SessionFilter(clientIds, only, presence, queued, dropped, offlineMillisMin, criteria);
+    }
+
+    /** Returns whether clients whose sessions have ended can match. */
+    public boolean includesEnded() {
+        return connection != null
+                && connection.withoutSession()
+                && presence != ConnectionState.CONNECTED
+                && !queued
+                && !dropped;
+    }
+
     /** Returns a copy of this filter that is restricted to the given client ids. */
     public SessionFilter restrictedTo(List<String> ids) {
-        return new SessionFilter(clientIds, ids, presence, queued, dropped, offlineMillisMin);
+        return new SessionFilter(clientIds, ids, presence, queued, dropped, offlineMillisMin, connection);
     }
 
     public void write(ByteWriter out) {
         out.string(clientIds);
         ListCodec.write(only, ByteWriter::string, out);
-        out.u8(presence.ordinal()).bool(queued).bool(dropped).varLong(offlineMillisMin);
+        out.u8(presence.ordinal() | (connection == null ? 0 : WITH_CONNECTION))
+                .bool(queued)
+                .bool(dropped)
+                .varLong(offlineMillisMin);
+        if (connection != null) {
+            connection.write(out);
+        }
     }
 
     public static SessionFilter read(ByteReader in) {
+        String clientIds = in.string();
+        List<String> only = ListCodec.read(in, ByteReader::string);
+        int presence = in.u8();
         return new SessionFilter(
-                in.string(),
-                ListCodec.read(in, ByteReader::string),
-                ConnectionState.ALL[in.u8()],
+                clientIds,
+                only,
+                ConnectionState.ALL[presence & ~WITH_CONNECTION],
                 in.bool(),
                 in.bool(),
-                in.varLong());
+                in.varLong(),
+                (presence & WITH_CONNECTION) == 0 ? null : ConnectionFilter.read(in));
     }
 }

@@ -205,7 +205,8 @@ public final class TenantMaintenance {
         for (String prefix : tenant.prefixes()) {
             deleted += retained.deleteBelow(prefix, max);
         }
-        return new Result.SessionsDeleted(deleted, ledger.has(delete.tenant()));
+        boolean hasRecords = sessions.lastConnections().deleteOf(tenant, max);
+        return new Result.SessionsDeleted(deleted, hasRecords || ledger.has(delete.tenant()));
     }
 
     public Result purge(MaintenanceCommand.PurgeTenantLetters purge, long nowMillis) {

@@ -24,6 +24,9 @@ public final class FormatVersion {
     /** A CONNECT that could harm an offline session is applied only after its shard has confirmed it. */
     public static final int CONFIRMED_CONNECTS = 15;
 
+    /** Buckets record each client's last connection, and searches can select by it. */
+    public static final int LAST_CONNECTIONS = 15;
+
     /** A purge can end at the messages that its preview has counted, and operators can page queues and read delayed payloads. */
     public static final int BOUNDED_PURGES = 15;
 

@@ -57,7 +57,7 @@ final class DormantSessionFilter {
         }
         boolean mayBeKept =
                 found.keeps(summary(clientId, known, 0)) || found.keeps(summary(clientId, known, Long.MAX_VALUE));
-        if (mayBeKept || (filter != null && (filter.queued() || filter.dropped()))) {
+        if (mayBeKept || (filter != null && (filter.queued() || filter.dropped() || filter.connection() != null))) {
             return false;
         }
         found.skip();

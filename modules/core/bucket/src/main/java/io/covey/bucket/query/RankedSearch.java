@@ -13,7 +13,7 @@ import io.covey.bucket.group.GroupTable;
 import io.covey.bucket.group.Membership;
 import io.covey.bucket.model.GroupSize;
 import io.covey.bucket.retained.RetainedStore;
-import io.covey.bucket.session.SessionMatcher;
+import io.covey.bucket.seen.LastConnections;
 import io.covey.bucket.session.SessionState;
 import io.covey.bucket.session.SessionTable;
 import io.covey.bucket.session.SubscriptionIndex;
@@ -21,6 +21,7 @@ import io.covey.protocol.topic.TopicFilters;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs an operator's listings on one bucket, each in one piece. Each counts its matches and keeps only the first ones.
@@ -91,10 +92,17 @@ public final class RankedSearch {
 
     /** Returns the matching sessions among those that a filter names. */
     private Stream<Result.SessionSummary> named(SessionFilter filter, long nowMillis) {
-        return filter.only().stream()
-                .flatMap(clientId -> Stream.ofNullable(sessions.store().peek(clientId)))
-                .filter(session -> SessionMatcher.matches(filter, session, nowMillis))
-                .map(scans::describe);
+        return filter.only().stream().flatMap(clientId -> Stream.ofNullable(named(clientId, filter, nowMillis)));
+    }
+
+    private Result.@Nullable SessionSummary named(String clientId, SessionFilter filter, long nowMillis) {
+        SessionState session = sessions.store().peek(clientId);
+        if (session != null) {
+            return scans.matches(filter, session, nowMillis) ? scans.describe(session) : null;
+        }
+        LastConnections.Ended ended =
+                filter.includesEnded() ? sessions.lastConnections().findEnded(clientId) : null;
+        return ended == null ? null : SlicedSearch.describeIfMatching(filter, ended, nowMillis);
     }
 
     public Result list(MaintenanceCommand.ListSessions list, long nowMillis) {

@@ -1,5 +1,6 @@
 package io.covey.bucket.query;
 
+import io.covey.bucket.command.ConnectionFilter;
 import io.covey.bucket.command.DelayedQuery;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.RankedQuery;
@@ -10,8 +11,11 @@ import io.covey.bucket.delayed.DelayedStore;
 import io.covey.bucket.eviction.SessionMaintenance;
 import io.covey.bucket.model.DelayedKey;
 import io.covey.bucket.model.DelayedMessage;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.retained.RetainedStore;
+import io.covey.bucket.seen.LastConnections;
+import io.covey.bucket.seen.MergedIterator;
 import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionIndex;
 import io.covey.bucket.session.SessionMatcher;
@@ -25,10 +29,12 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,16 +125,81 @@ public final class SlicedSearch {
                 && query.key() == RankedQuery.SessionKey.CLIENT_ID
                 && !query.descending();
         DormantSessionFilter dormant = DormantSessionFilter.of(sessions.store(), query.filter(), scan.found, nowMillis);
+        if (query.filter().includesEnded()) {
+            return withEnded(scan, query.filter(), dormant, nowMillis);
+        }
         Result.RankedSlice found = scanSessions(
                 scan,
                 query.filter().clientIds(),
                 entry -> endsEarly && follows(entry, scan.found.last()),
-                entry -> offer(
-                        scan, dormant, entry, session -> SessionMatcher.matches(query.filter(), session, nowMillis)));
+                entry -> offer(scan, dormant, entry, session -> matches(query.filter(), session, nowMillis)));
         return endsEarly
                 ? new Result.RankedSlice(
                         found.more() ? 0 : known.getAsInt(), found.first(), found.more(), found.after())
                 : found;
+    }
+
+    /** Returns whether a session meets all criteria of a filter. */
+    boolean matches(SessionFilter filter, SessionState session, long nowMillis) {
+        ConnectionFilter connection = filter.connection();
+        return SessionMatcher.matches(filter, session, nowMillis)
+                && (connection == null
+                        || connection.matches(
+                                sessions.lastConnections().of(session), session.disconnectedAtMillis(), nowMillis));
+    }
+
+    /** Returns the summary of a client without a session if it meets all criteria of a filter, or else null. */
+    static Result.@Nullable SessionSummary describeIfMatching(
+            SessionFilter filter, LastConnections.Ended client, long nowMillis) {
+        Result.SessionSummary summary = Result.SessionSummary.ended(client.clientId(), client.last());
+        boolean matches = (filter.offlineMillisMin() == 0
+                        || nowMillis - summary.disconnectedAtMillis() >= filter.offlineMillisMin())
+                && new SessionSelection(filter.clientIds(), true, 0).matchesClientId(client.clientId())
+                && Objects.requireNonNull(filter.connection())
+                        .matches(client.last(), summary.disconnectedAtMillis(), nowMillis);
+        return matches ? summary : null;
+    }
+
+    /** A client in a scan, which has either a session or only a last connection. */
+    private record Client(
+            String clientId, SessionIndex.@Nullable Entry session, LastConnections.@Nullable Ended ended) {}
+
+    /** Scans the sessions together with the clients whose sessions have ended. */
+    private Result.RankedSlice withEnded(
+            Scan<Result.SessionSummary> scan, SessionFilter filter, DormantSessionFilter dormant, long nowMillis) {
+        return scanClients(
+                scan,
+                filter.clientIds(),
+                start -> new MergedIterator<>(
+                        map(sessions.byClientId().from(start), entry -> new Client(entry.clientId(), entry, null)),
+                        map(
+                                sessions.lastConnections().endedFrom(start),
+                                ended -> new Client(ended.clientId(), null, ended)),
+                        Client::clientId),
+                Client::clientId,
+                client -> false,
+                client -> {
+                    if (client.session != null) {
+                        return offer(scan, dormant, client.session, session -> matches(filter, session, nowMillis));
+                    }
+                    Stream.ofNullable(describeIfMatching(filter, Objects.requireNonNull(client.ended), nowMillis))
+                            .forEach(scan.found::add);
+                    return 1;
+                });
+    }
+
+    private static <E> Iterator<Client> map(Iterator<E> source, Function<E, Client> convert) {
+        return new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                return source.hasNext();
+            }
+
+            @Override
+            public Client next() {
+                return convert.apply(source.next());
+            }
+        };
     }
 
     private static boolean follows(SessionIndex.Entry session, Result.@Nullable SessionSummary last) {
@@ -137,7 +208,11 @@ public final class SlicedSearch {
 
     /** Returns the number of sessions that match a filter, if the table's counters give it. */
     private OptionalInt count(SessionFilter filter) {
-        if (!filter.clientIds().equals("*") || filter.queued() || filter.dropped() || filter.offlineMillisMin() > 0) {
+        if (!filter.clientIds().equals("*")
+                || filter.queued()
+                || filter.dropped()
+                || filter.offlineMillisMin() > 0
+                || filter.connection() != null) {
             return OptionalInt.empty();
         }
         int all = sessions.counted() - sessions.selfTests();
@@ -171,6 +246,17 @@ public final class SlicedSearch {
     /** Scans only the sessions whose client ids start like the pattern. Sorts new sessions into the index first. */
     private Result.RankedSlice scanSessions(
             Scan<?> scan, String pattern, Predicate<SessionIndex.Entry> ends, ToIntFunction<SessionIndex.Entry> visit) {
+        return scanClients(scan, pattern, sessions.byClientId()::from, SessionIndex.Entry::clientId, ends, visit);
+    }
+
+    /** @param from iterates the clients from a client id on */
+    private <E> Result.RankedSlice scanClients(
+            Scan<?> scan,
+            String pattern,
+            Function<String, Iterator<E>> from,
+            Function<E, String> idOf,
+            Predicate<E> ends,
+            ToIntFunction<E> visit) {
         String after = scan.slice.after();
         if (!sessions.byClientId().sort(bounded ? SORTED_MAX : Integer.MAX_VALUE)) {
             return new Result.RankedSlice(0, List.of(), true, after);
@@ -179,10 +265,7 @@ public final class SlicedSearch {
         String prefix = star < 0 ? pattern : pattern.substring(0, star);
         String start = prefix.compareTo(after) > 0 ? prefix : after + '\0'; // the smallest string after the cursor
         return scan.run(
-                sessions.byClientId().from(start),
-                SessionIndex.Entry::clientId,
-                session -> !session.clientId().startsWith(prefix) || ends.test(session),
-                visit);
+                from.apply(start), idOf, client -> !idOf.apply(client).startsWith(prefix) || ends.test(client), visit);
     }
 
     private Result.RankedSlice delayed(MaintenanceCommand.RankSlice slice, DelayedQuery query) {
@@ -210,7 +293,11 @@ public final class SlicedSearch {
                 durable == null ? 0 : durable.subscriptionCount(),
                 (durable == null ? 0 : durable.queue().messages()) + (store == null ? 0 : store.messages()),
                 (durable == null ? 0 : durable.queue().bytes()) + (store == null ? 0 : store.bytes()),
-                durable == null ? 0 : durable.queue().droppedByLimit());
+                durable == null ? 0 : durable.queue().droppedByLimit(),
+                session.isPrepared() && sessions.hasFormat(FormatVersion.LAST_CONNECTIONS)
+                        ? Result.SessionSummary.Trait.PREPARED
+                        : Result.SessionSummary.Trait.NONE,
+                sessions.lastConnections().of(session));
     }
 
     /** Adds the subscriptions of a session that the query selects, and returns how many it has examined. */

@@ -108,7 +108,7 @@ public final class SessionCommands {
         if (session == null || session.kind() != SessionKind.CLIENT) {
             return EmptyResults.FENCED;
         }
-        session.bindTo(bind.user());
+        sessions.lastConnections().whileRebinding(session, () -> session.bindTo(bind.user()));
         sessions.update(session);
         return EmptyResults.DONE;
     }
@@ -169,6 +169,16 @@ public final class SessionCommands {
             return EmptyResults.FENCED;
         }
         session.identify(identify.client());
+        sessions.update(session);
+        return EmptyResults.DONE;
+    }
+
+    public Result recordConnection(EventCommand.RecordConnection record) {
+        SessionState session = sessions.find(record.clientId(), record.epoch());
+        if (session == null || session.owner() == null) {
+            return EmptyResults.FENCED;
+        }
+        sessions.lastConnections().connected(session, record.start());
         sessions.update(session);
         return EmptyResults.DONE;
     }
@@ -278,7 +288,8 @@ public final class SessionCommands {
                     Result.QueueStatistics.NONE,
                     0,
                     false,
-                    user));
+                    user,
+                    sessions.lastConnections().of(session)));
         }
         return new Result.SessionDescribed(new Result.SessionDescription(
                 session.clientId(),
@@ -290,6 +301,7 @@ public final class SessionCommands {
                 sessions.withheld().statistics(durable),
                 durable.receipts().size(),
                 session.isPrepared(),
-                user));
+                user,
+                sessions.lastConnections().of(session)));
     }
 }

@@ -9,6 +9,7 @@ import io.covey.bucket.model.PartitionCountChange;
 import io.covey.bucket.model.Partitions;
 import io.covey.bucket.queue.FragmentSection;
 import io.covey.bucket.queue.QueueDecoder;
+import io.covey.bucket.seen.LastConnections;
 import io.covey.protocol.ListCodec;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -95,5 +96,21 @@ public final class SessionRedistribution {
         read.stream()
                 .sorted(Comparator.comparingLong(SessionState::incarnation))
                 .forEach(sessions::add);
+    }
+
+    /** Takes the last connections out of the sessions, and groups them by their new partitions. */
+    public static FragmentSection<?> splitConnections(SessionTable sessions, PartitionCountChange change) {
+        return sessions.lastConnections().split(wakeAll(sessions), change.after());
+    }
+
+    /** Adds the last connections of all fragments. Call it after {@link #merge}. */
+    public static void mergeConnections(SessionTable sessions, List<LastConnections.Moved> read) {
+        for (LastConnections.Moved moved : read) {
+            SessionState session = sessions.find(moved.clientId());
+            sessions.lastConnections().merge(moved, session);
+            if (session != null) {
+                sessions.update(session);
+            }
+        }
     }
 }

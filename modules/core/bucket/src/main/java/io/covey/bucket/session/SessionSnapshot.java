@@ -30,6 +30,8 @@ public final class SessionSnapshot {
 
     /** The first format with tickets. */
     private static final int WITH_TICKETS = 3;
+    /** Beside a session's window: its last connection follows, and its times have a short form. The flags have no free bit. */
+    private static final int RECORDED = 1 << 20;
 
     private final MemoryAccount memoryAccount;
     private final SpillIndex spillIndex;
@@ -118,10 +120,16 @@ public final class SessionSnapshot {
         if (will != null) {
             will.write(out);
         }
-        out.varInt(session.connectionWindow())
-                .varLong(session.expirySeconds())
-                .i64(session.willDueAtMillis())
-                .i64(session.disconnectedAtMillis());
+        byte[] packed = session.packedConnection();
+        out.varInt(session.connectionWindow() | (packed == null ? 0 : RECORDED)).varLong(session.expirySeconds());
+        if (packed == null || will != null) {
+            out.i64(session.willDueAtMillis());
+        }
+        if (packed == null) {
+            out.i64(session.disconnectedAtMillis());
+        } else {
+            out.varLong(session.disconnectedAtMillis() + 1).blob(packed);
+        }
         if (durable != null) {
             if (limited) {
                 durable.queue().ownLimits().write(out);
@@ -182,8 +190,13 @@ public final class SessionSnapshot {
         if ((flags & 32) != 0) {
             ClientDetails.read(in);
         }
-        in.varInt(); // window
+        boolean recorded = (in.varInt() & RECORDED) != 0;
         in.varLong(); // expiry
+        if (recorded) {
+            long disconnectedAtMillis = in.varLong() - 1;
+            in.skip(in.varInt());
+            return disconnectedAtMillis;
+        }
         in.skip(Long.BYTES); // the time of the will
         return in.i64();
     }
@@ -203,8 +216,14 @@ public final class SessionSnapshot {
         session.setMoving((flags & 128) != 0);
         ShardAddress owner = (flags & 2) != 0 ? ShardAddress.read(in) : null;
         Will will = (flags & 4) != 0 ? Will.read(in) : null;
-        session.restoreConnection(epoch, ticket, owner, in.varInt());
-        session.restoreEnd(will, in.varLong(), in.i64(), in.i64());
+        int window = in.varInt();
+        session.restoreConnection(epoch, ticket, owner, window & ~RECORDED);
+        if ((window & RECORDED) == 0) {
+            session.restoreEnd(will, in.varLong(), in.i64(), in.i64());
+        } else {
+            session.restoreEnd(will, in.varLong(), will == null ? Message.NEVER : in.i64(), in.varLong() - 1);
+            session.setPackedConnection(in.blob());
+        }
         DurableState durable = session.durable();
         if (durable != null) {
             durable.queue().limitTo((flags & 8) != 0 ? QueueLimits.read(in) : QueueLimits.BUCKET_DEFAULTS);

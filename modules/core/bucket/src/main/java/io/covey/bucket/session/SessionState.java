@@ -8,6 +8,7 @@ import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.model.Will;
 import io.covey.bucket.model.event.ClientDetails;
 import io.covey.bucket.queue.SpillIndex;
+import io.covey.bucket.seen.LastConnections;
 import io.covey.protocol.Message;
 import io.covey.routing.ShardAddress;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A connected session has an owner shard and never expires. An offline session has no owner, and keeps its will only
  * until the Will Delay Interval has passed.
  */
-public final class SessionState implements EventSubject {
+public final class SessionState implements EventSubject, LastConnections.Holder {
     /** The Session Expiry Interval that means "never expires". */
     public static final long EXPIRY_NEVER_SECONDS = 0xFFFF_FFFFL;
 
@@ -41,6 +42,8 @@ public final class SessionState implements EventSubject {
 
     /** The details of the latest connection, or null unless something selects client events. */
     private @Nullable ClientDetails client;
+    /** The current or last connection, as {@link LastConnections} encodes it, or null if none is recorded. */
+    private byte @Nullable [] packedConnection;
 
     /** Whether the session was created in advance and has never had a connection. */
     private boolean prepared;
@@ -114,6 +117,17 @@ public final class SessionState implements EventSubject {
         return owner;
     }
 
+    @Override
+    public byte @Nullable [] packedConnection() {
+        return packedConnection;
+    }
+
+    @Override
+    public void setPackedConnection(byte @Nullable [] packed) {
+        packedConnection = packed;
+    }
+
+    @Override
     public @Nullable String user() {
         return user;
     }
@@ -302,7 +316,8 @@ public final class SessionState implements EventSubject {
     private long bytes() {
         return baseBytes(clientId, will, user)
                 + (durable == null ? 0 : durable.bytes())
-                + (client == null ? 0 : client.bytes());
+                + (client == null ? 0 : client.bytes())
+                + (packedConnection == null ? 0 : packedConnection.length);
     }
 
     /** Records that the memory account and the schedule already have this session, which was dormant. */

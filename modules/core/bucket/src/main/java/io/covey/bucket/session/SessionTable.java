@@ -18,10 +18,12 @@ import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.model.Will;
 import io.covey.bucket.model.event.ClientEvent;
+import io.covey.bucket.model.seen.ConnectionEnd;
 import io.covey.bucket.outbox.Outbox;
 import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.queue.SpillIndex;
 import io.covey.bucket.replay.ReplayedFormat;
+import io.covey.bucket.seen.LastConnections;
 import io.covey.bucket.tenant.FairShare;
 import io.covey.protocol.Message;
 import io.covey.protocol.topic.EventKind;
@@ -50,6 +52,7 @@ public final class SessionTable {
     private final EventRecorder events;
     private final SupersededConnections predecessors;
     private final RetainedCursors cursors;
+    private final LastConnections lastConnections;
     private final SessionStore sessions;
     private final SessionSchedule schedule;
     private final AudienceMembership membership;
@@ -90,9 +93,15 @@ public final class SessionTable {
         this.events = new EventRecorder(eventLog, sessions::peek);
         this.predecessors = new SupersededConnections(memoryAccount);
         this.cursors = new RetainedCursors(memoryAccount);
+        this.lastConnections = new LastConnections(memoryAccount);
 
         this.membership = new AudienceMembership(memoryAccount, index, sessions.audiences(), sessions);
         this.withheld = new WithheldQueues(memoryAccount, this);
+    }
+
+    /** Returns whether the bucket has reached a {@link FormatVersion}. */
+    public boolean hasFormat(int version) {
+        return memoryAccount.hasFormat(version);
     }
 
     public WithheldQueues withheld() {
@@ -113,6 +122,10 @@ public final class SessionTable {
 
     public RetainedCursors cursors() {
         return cursors;
+    }
+
+    public LastConnections lastConnections() {
+        return lastConnections;
     }
 
     public EventRecorder events() {
@@ -182,9 +195,11 @@ public final class SessionTable {
         SessionState session = continued;
         if (session == null) {
             session = create(clientId, epoch, open.expirySeconds() > 0);
+            lastConnections.created(session);
             put(session);
         }
         session.connect(epoch, open, memoryAccount.limits().window(open.receiveMaximum()));
+        lastConnections.connected(session, open.start());
         connections.add(session);
         if (open.client() != null) {
             events.record(session, new ClientEvent.Connected(continued != null));
@@ -266,6 +281,7 @@ public final class SessionTable {
         session.restoreEnd(null, prepare.expirySeconds(), Message.NEVER, nowMillis);
         session.bindTo(prepare.user());
         session.setPrepared(true);
+        lastConnections.created(session);
         put(session);
         return Objects.requireNonNull(session.durable());
     }
@@ -368,7 +384,8 @@ public final class SessionTable {
     private @Nullable SessionState endEarlierConnection(SessionState session, boolean cleanStart, long nowMillis) {
         if (session.owner() != null) {
             // A takeover closes the old connection without DISCONNECT from its client [MQTT-3.1.4-3].
-            endConnection(session, true, ClientEvent.Disconnected.TAKEN_OVER, nowMillis);
+            String reason = ClientEvent.Disconnected.TAKEN_OVER;
+            endConnection(session, true, reason, ConnectionEnd.at(nowMillis, reason), nowMillis);
         } else {
             finishIfDue(session, nowMillis);
         }
@@ -405,7 +422,7 @@ public final class SessionTable {
         if (close.expirySeconds() >= 0) {
             session.expireAfter(close.expirySeconds());
         }
-        endConnection(session, close.publishWill(), close.reason(), nowMillis);
+        endConnection(session, close.publishWill(), close.reason(), close.end(), nowMillis);
         returnUnsent(session);
         return new Result.SessionClosed(!sessions.contains(session));
     }
@@ -421,10 +438,11 @@ public final class SessionTable {
                         node,
                         first -> sessions.connected(each -> isOn(node, each)).iterator())
                 : Collections.emptyIterator();
+        ConnectionEnd lost = lastConnections.endByLossOf(node, nowMillis);
         for (int ended = 0; ended < sessionsMax && remaining.hasNext(); ) {
             SessionState session = remaining.next();
             if (isOn(node, session)) { // its client may have reconnected since the first slice
-                endConnection(session, true, ClientEvent.Disconnected.NODE_LOST, nowMillis);
+                endConnection(session, true, lost.reason(), lost, nowMillis);
                 returnUnsent(session);
                 ended++;
             }
@@ -605,8 +623,19 @@ public final class SessionTable {
         sessions.addDormant(durable, encoded);
     }
 
-    /** @param reason the reason in the client event, or null for no event */
-    private void endConnection(SessionState session, boolean publishWill, @Nullable String reason, long nowMillis) {
+    /**
+     * Takes a session offline, and deletes it if it ends with its connection.
+     *
+     * @param reason the reason in the client event, or null for no event
+     * @param end what to record, or null if the shard has not reported it
+     */
+    private void endConnection(
+            SessionState session,
+            boolean publishWill,
+            @Nullable String reason,
+            @Nullable ConnectionEnd end,
+            long nowMillis) {
+        lastConnections.disconnected(session, end == null ? ConnectionEnd.at(nowMillis, "") : end);
         if (reason != null && events.wants(EventKind.DISCONNECTED)) {
             events.record(session, new ClientEvent.Disconnected(reason));
         }
@@ -687,6 +716,10 @@ public final class SessionTable {
             durable.clear(index);
             cursors.removeAll(session.clientId());
         }
+        lastConnections.deleted(
+                session,
+                cause == DropReport.Cause.SESSION_CLOSED || cause == DropReport.Cause.SESSION_EXPIRED,
+                nowMillis);
         session.unaccount(memoryAccount);
     }
 

@@ -13,6 +13,9 @@ import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.Will;
 import io.covey.bucket.model.event.ClientEvent;
+import io.covey.bucket.model.seen.ConnectionEnd;
+import io.covey.bucket.model.seen.ConnectionOrigin;
+import io.covey.bucket.model.seen.ConnectionStart;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
@@ -58,6 +61,16 @@ final class CommandSamples extends Samples<Command> {
                 new Command.OpenSession("c", SHARD, true, 303, 304, null, 0, defaults, "u", null, List.of("a", "b")));
         add("all", new Command.OpenSession("c", SHARD, true, 303, 304, null, 0, LIMITS, "u", CLIENT, List.of("a")));
         add(new Command.BindSession("c", "u"));
+        ConnectionOrigin.Certificate certificate = new ConnectionOrigin.Certificate("i", "0A", 305);
+        ConnectionStart start = new ConnectionStart(
+                new ConnectionOrigin("n", "l", 5, "a", "u", "m", certificate, 306),
+                true,
+                new ConnectionStart.Retention(307, 308));
+        add(
+                "recorded",
+                new Command.OpenSession("c", SHARD, true, 303, 304, null, 0, defaults, "u", null, List.of(), start));
+        add("recorded", new Command.CloseSession("c", 301, 302, false, -1, null, new ConnectionEnd("r", 303, 304)));
+        add(new EventCommand.RecordConnection("c", 301, start));
         add(new Command.CloseSession("c", 301, -1, true, 302));
         add("reason", new Command.CloseSession("c", 301, 302, false, -1, "r"));
         add(new Command.CompleteTakeover("c", 301));
@@ -246,6 +259,10 @@ final class CommandSamples extends Samples<Command> {
         add(new MaintenanceCommand.ListSessions(SELECTION, MaintenanceCommand.SortOrder.QUEUE, 302));
         add(new MaintenanceCommand.FindSubscriptions("t", 301));
         add(new MaintenanceCommand.FindSessions(FILTER.restrictedTo(List.of("c")), "a", 302));
+        add(
+                "connection",
+                new MaintenanceCommand.FindSessions(
+                        FILTER.with(new ConnectionFilter("u", "a", "l", 5, 303, 304, true)), "a", 302));
         add(new MaintenanceCommand.FindRetained(List.of(new Command.ReadRetained("a/#", "a/b"))));
         add(new MaintenanceCommand.ReadQueue("c", true, 301));
         add(new MaintenanceCommand.ReadRoutePage(new RouteRequest(301, 302, true, 303, 304, 305)));

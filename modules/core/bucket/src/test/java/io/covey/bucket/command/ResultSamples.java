@@ -9,6 +9,9 @@ import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SharedStrategy;
 import io.covey.bucket.model.event.ClientEvent;
+import io.covey.bucket.model.seen.ConnectionEnd;
+import io.covey.bucket.model.seen.ConnectionOrigin;
+import io.covey.bucket.model.seen.LastConnection;
 import io.covey.bucket.share.Activity;
 import io.covey.bucket.share.QueueSize;
 import io.covey.bucket.tenant.DeferralPath;
@@ -124,6 +127,13 @@ final class ResultSamples extends Samples<Result> {
                 "user",
                 new Result.SessionDescribed(
                         new Result.SessionDescription("c", 301, null, 302, 309, List.of(), queue, 308, false, "u")));
+        LastConnection last = new LastConnection(
+                new ConnectionOrigin("n", "l", 5, "a", "u", "m", null, 303), new ConnectionEnd("r", 304, 305));
+        add(
+                "last",
+                new Result.SessionDescribed(new Result.SessionDescription(
+                        "c", 301, null, 302, 309, List.of(), queue, 308, false, "u", last)));
+        add("ended", new Result.SessionList(1, List.of(Result.SessionSummary.ended("c", last))));
     }
 
     private void messages() {

@@ -64,6 +64,11 @@ public final class KeepAlive {
         }
     }
 
+    /** Returns when the client last counted as active. */
+    public long lastPacketMillis() {
+        return lastPacketMillis;
+    }
+
     /** Returns the time at which the client times out, or {@link #NONE}. */
     public long deadlineMillis() {
         return limitMillis == 0 ? NONE : lastPacketMillis + limitMillis;

@@ -31,6 +31,7 @@ import io.covey.bucket.model.SessionKind;
 import io.covey.cli.rest.ApiResponse;
 import io.covey.cli.rest.ConfirmOptions;
 import io.covey.cli.rest.ConfirmOptions.Outcome;
+import io.covey.cli.rest.RequestErrors;
 import io.covey.cli.terminal.Table;
 import io.covey.cli.terminal.TimeArgument;
 import io.covey.config.ConfigurationException;
@@ -55,7 +56,8 @@ public final class ClientCommands {
             name = "clients",
             description = {
                 "Lists connected and offline clients, sorted by client id.",
-                "Example: covey clients --user anna --state offline"
+                "Example: covey clients --user anna --state offline",
+                "Example: covey clients --silent 1d --csv > silent.csv"
             })
     public static final class ClientsCommand extends ListCommand {
         @Parameters(
@@ -103,12 +105,26 @@ public final class ClientCommands {
         @Nullable
         String certificateExpires;
 
+        @Option(
+                names = "--silent",
+                paramLabel = "TIME",
+                description = "only offline clients that were last seen at least this long ago, such as 1d")
+        @Nullable
+        String silent;
+
+        @Option(names = "--csv", description = "print all matching clients as CSV, without a limit")
+        boolean csv;
+
         @Override
         public Integer call() throws InterruptedException {
             String wanted = state == null ? null : state.strip().toLowerCase(Locale.ROOT);
             if (wanted != null && !List.of("", "connected", "offline").contains(wanted)) {
                 throw new ConfigurationException(
                         "--state: '" + state + "' is not allowed; expected connected or offline");
+            }
+            if (silent != null && "connected".equals(wanted)) {
+                throw new ConfigurationException(
+                        "--silent selects offline clients, and cannot be combined with --state connected");
             }
             ClientSelector selector = new ClientSelector(
                     clientId,
@@ -123,7 +139,14 @@ public final class ClientCommands {
                     tenant,
                     certificateExpires == null
                             ? null
-                            : TimeArgument.seconds("--certificate-expires", certificateExpires));
+                            : TimeArgument.seconds("--certificate-expires", certificateExpires),
+                    silent == null ? null : TimeArgument.seconds("--silent", silent));
+            if (csv) {
+                if (json() || hasOption("--limit")) {
+                    throw new ConfigurationException("--csv cannot be combined with --json or --limit");
+                }
+                return reportMissing(ClientExport.print(client(), selector, after));
+            }
             ApiResponse<ClientList> response =
                     client().send(ClientsApi.LIST, new ClientQuery(selector, limit, after, null, false));
             Table<ClientSummary> table = new Table<>(response.value().clients())
@@ -136,15 +159,17 @@ public final class ClientCommands {
                     .column("SUBSCRIPTIONS", ClientSummary::subscriptions)
                     .column("QUEUE MESSAGES", ClientSummary::queueMessages)
                     .column("DROPPED", ClientSummary::dropped);
+            if (silent != null) {
+                table.column("LAST SEEN", row -> row.lastSeen().lastSeenAt())
+                        .column("REASON", row -> row.lastSeen().disconnectReason());
+            }
             print(
                     response,
                     certificateExpires == null
                             ? table
                             : table.column(
                                     "CERTIFICATE EXPIRES",
-                                    row -> Objects.requireNonNullElse(
-                                                    row.contact().attributes(), Map.<String, String>of())
-                                            .get(CertificateAttributes.EXPIRES)));
+                                    row -> ClientExport.attribute(row, CertificateAttributes.EXPIRES)));
             printCursor(response.value().next());
             return reportMissing(response.value().missing());
         }
@@ -217,7 +242,11 @@ public final class ClientCommands {
             if (unsubscribe != null) {
                 return act(this, clientId, ActionRequest.onFilter("unsubscribe", unsubscribe, 0), confirm);
             }
-            ApiResponse<Client> response = client().send(ClientsApi.SHOW, new ClientPath(clientId));
+            ApiResponse<Client> response =
+                    client().find(ClientsApi.SHOW, new ClientPath(clientId)).orElse(null);
+            if (response == null) {
+                return showWithoutSession();
+            }
             if (json()) {
                 System.out.println(response.text());
             } else {
@@ -226,18 +255,41 @@ public final class ClientCommands {
             return reportMissing(response.value().missing());
         }
 
-        private static void show(Client client) {
-            ClientContact contact = client.summary().contact();
-            String otherwise = contact.contactKnown() ? "-" : "unknown: no node has a record of it";
-            printField("state", stateOf(client.summary()));
+        private int showWithoutSession() throws InterruptedException {
+            ApiResponse<ClientSummary> last = client().find(ClientsApi.LAST_CONNECTION, new ClientPath(clientId))
+                    .orElseThrow(() -> RequestErrors.noSession(clientId));
+            if (json()) {
+                System.out.println(last.text());
+            } else {
+                showConnection(last.value(), null);
+            }
+            return 0;
+        }
+
+        private static void showConnection(ClientSummary client, @Nullable String boundTo) {
+            ClientContact contact = client.contact();
+            ClientsApi.LastSeen seen = client.lastSeen();
+            String otherwise = contact.contactKnown() || seen.neverConnected() != null
+                    ? "-"
+                    : "unknown: no node has a record of it";
+            printField("state", stateOf(client));
             printField("user", Objects.toString(contact.user(), otherwise));
-            printField("owner", Objects.toString(client.boundTo(), "-"));
+            printField("owner", Objects.toString(boundTo, "-"));
             showCertificate(Objects.requireNonNullElse(contact.attributes(), Map.of()));
             printField("address", Objects.toString(contact.address(), otherwise));
             printField("listener", Objects.toString(contact.listener(), otherwise));
             printField("protocol", Objects.toString(contact.protocol(), otherwise));
             printField("node", Objects.toString(contact.node(), otherwise));
             printField("connectedAt", Objects.toString(contact.connectedAt(), otherwise));
+            if (seen.lastSeenAt() != null) {
+                printField("lastSeenAt", seen.lastSeenAt().toString());
+                printField("disconnectedAt", String.valueOf(client.disconnectedAt()));
+                printField("reason", Objects.toString(seen.disconnectCause(), otherwise));
+            }
+        }
+
+        private static void show(Client client) {
+            showConnection(client.summary(), client.boundTo());
             printField("sending", client.sending().reason());
             printField("queue", describeQueue(client.queue()));
             printField("dropped", describeDrops(client.drops()));
@@ -261,12 +313,14 @@ public final class ClientCommands {
         }
 
         private static void showCertificate(Map<String, String> attributes) {
-            if (attributes.containsKey(CertificateAttributes.FINGERPRINT)) {
+            if (attributes.containsKey(CertificateAttributes.SERIAL)) {
                 printField(
                         "certificate",
                         "serial " + attributes.get(CertificateAttributes.SERIAL) + ", expires "
                                 + attributes.get(CertificateAttributes.EXPIRES));
                 printField("  issuer", String.valueOf(attributes.get(CertificateAttributes.ISSUER)));
+            }
+            if (attributes.containsKey(CertificateAttributes.FINGERPRINT)) {
                 printField("  fingerprint", String.valueOf(attributes.get(CertificateAttributes.FINGERPRINT)));
             }
         }
@@ -483,7 +537,13 @@ public final class ClientCommands {
     }
 
     /** The session of a bridge is open even while the bridge cannot reach its remote broker. */
-    private static String stateOf(ClientSummary client) {
+    static String stateOf(ClientSummary client) {
+        if (client.lastSeen().neverConnected() != null) {
+            return "never connected";
+        }
+        if (client.lastSeen().sessionEnded() != null) {
+            return "offline, no session";
+        }
         boolean bridge = SessionKind.of(client.clientId()) == SessionKind.BRIDGE;
         return bridge && client.state().equals("connected") ? "bridge" : OperatorCommand.clientState(client.state());
     }

@@ -346,7 +346,18 @@ public final class UsersCommand extends AdminCommand {
     private ClientList findConnected(String user, String tenant, int max, @Nullable String after)
             throws InterruptedException {
         ClientSelector selector = new ClientSelector(
-                null, user, null, null, null, "connected", null, null, null, tenant.isEmpty() ? null : tenant, null);
+                null,
+                user,
+                null,
+                null,
+                null,
+                "connected",
+                null,
+                null,
+                null,
+                tenant.isEmpty() ? null : tenant,
+                null,
+                null);
         ClientList page = client().send(ClientsApi.LIST, new ClientQuery(selector, max, after, null, false))
                 .value();
         reportMissing(page.missing());

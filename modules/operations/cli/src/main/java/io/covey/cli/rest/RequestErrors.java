@@ -18,7 +18,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
 /** Words the failure of a request so that it names the problem: an option, the credentials, the subject or the node. */
-final class RequestErrors {
+public final class RequestErrors {
     /** The options whose names differ from those of their parameters in the REST API. */
     private static final Map<String, List<String>> OPTIONS =
             Map.of("limit", List.of("--max"), "filter", List.of("--subscribe", "--unsubscribe"));
@@ -85,9 +85,18 @@ final class RequestErrors {
                 && command != null
                 && !command.positionalParameters().isEmpty()) {
             Object clientId = command.positionalParameters().get(0).getValue();
-            return "the client '" + clientId + "' has no session; `covey explain` shows its connection attempts";
+            return describeNoSession(clientId);
         }
         return error;
+    }
+
+    /** Describes a client about which nothing is stored. */
+    public static ConfigurationException noSession(String clientId) {
+        return new ConfigurationException(printable(describeNoSession(clientId)));
+    }
+
+    private static String describeNoSession(Object clientId) {
+        return "the client '" + clientId + "' has no session; `covey explain` shows its connection attempts";
     }
 
     /** Describes a request that has received no response, or none of the REST API. */

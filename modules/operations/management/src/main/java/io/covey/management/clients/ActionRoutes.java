@@ -8,6 +8,7 @@ import io.covey.api.Missing;
 import io.covey.api.confirm.Confirmation;
 import io.covey.api.confirm.Effect;
 import io.covey.broker.operator.SessionReport;
+import io.covey.bucket.command.ConnectionFilter;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionFilter;
 import io.covey.management.clients.ClientActions.Target;
@@ -132,11 +133,11 @@ final class ActionRoutes {
             throw new ApiException("a filter parameter is required; clientId=* selects all clients");
         }
         ClientAction action = ClientAction.of(request.action());
-        ClientFilter filter = ClientFilter.of(request.selector());
+        ClientFilter asked = ClientFilter.of(request.selector());
+        ClientFilter filter = asked.forCluster(broker, false);
         String start = Objects.requireNonNullElse(request.after(), "");
         String given = Objects.requireNonNullElse(request.selector().clientId(), "");
-        Removal removal =
-                removal(reply, request.confirmation(), action, List.of(filter, start), "all matching clients");
+        Removal removal = removal(reply, request.confirmation(), action, List.of(asked, start), "all matching clients");
         allowNewMessages(removal, action, request.withNewMessages());
         boolean bindsNames = filter.sessions().queued()
                 || filter.sessions().dropped()
@@ -176,7 +177,14 @@ final class ActionRoutes {
 
     /** Returns whether a client has neither connected nor disconnected, nor been offline long enough, since a time. */
     private static boolean isUnchangedSince(Instant asOf, ClientSummary client, ClientFilter filter) {
-        Instant disconnectedAt = client.state().equals("connected") ? null : client.disconnectedAt();
+        Instant seenAt = Objects.requireNonNullElse(
+                client.lastSeen().lastSeenAt(), Objects.requireNonNullElse(client.disconnectedAt(), asOf));
+        if (filter.silentMillis() != ConnectionFilter.ANY
+                && seenAt.plusMillis(filter.silentMillis()).isAfter(asOf)) {
+            return false;
+        }
+        Instant disconnectedAt =
+                client.state().equals("connected") ? null : client.lastSeen().expiryStartedAt();
         Instant since = disconnectedAt == null
                 ? client.contact().connectedAt()
                 : disconnectedAt.plusMillis(filter.sessions().offlineMillisMin());
@@ -184,7 +192,7 @@ final class ActionRoutes {
     }
 
     private static Target target(ClientSummary client, ClientFilter filter, Instant now) {
-        Instant disconnectedAt = client.disconnectedAt();
+        Instant disconnectedAt = client.lastSeen().expiryStartedAt();
         boolean mustStayOffline = filter.sessions().presence() == SessionFilter.ConnectionState.AWAY;
         return new Target(
                 client.clientId(),

@@ -1,5 +1,6 @@
 package io.covey.management.clients;
 
+import io.covey.api.ClientsApi;
 import io.covey.api.ClientsApi.Client;
 import io.covey.api.ClientsApi.ClientPath;
 import io.covey.api.ClientsApi.QueuePage;
@@ -15,9 +16,11 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.SessionKind;
+import io.covey.management.http.ApiException;
 import io.covey.management.http.Reply;
 import io.covey.management.messages.PayloadViews;
 import io.covey.management.query.ClusterTime;
+import io.covey.management.query.LastConnectionLookup;
 import io.covey.management.query.NodeReplies;
 import io.covey.management.query.RunningBroker;
 import io.covey.observability.Health;
@@ -69,6 +72,17 @@ final class ClientDetails {
                 reason -> reply.error(UNAVAILABLE, reason));
     }
 
+    /** Responds with a client's last connection, or with 404 if nothing is stored about the client. */
+    void showLastConnection(ClientPath path, Reply<ClientsApi.ClientSummary> reply) {
+        LastConnectionLookup.find(
+                        broker.requireServing(),
+                        path.clientId(),
+                        reply.context().vertx().getOrCreateContext())
+                .map(found -> found.orElseThrow(
+                        () -> new ApiException(NOT_FOUND, "no session for this client id, and no stored connection")))
+                .onComplete(line -> reply.send(ClientViews.summary(line, null, ClusterTime.now(health))), reply::fail);
+    }
+
     /** Looks up the client's session, and responds with 404 if there is none. */
     void ask(Reply<?> reply, String clientId, Consumer<SessionReport> found, Consumer<String> unavailable) {
         Context own = reply.context().vertx().getOrCreateContext();
@@ -100,7 +114,7 @@ final class ClientDetails {
                     long now = ClusterTime.now(health);
                     SessionView session = SessionViews.of(report, now, System.currentTimeMillis());
                     reply.send(new Client(
-                            ClientViews.summary(session, known.get(clientId), now),
+                            ClientViews.summary(report.session(), session, known.get(clientId), now),
                             session.boundTo(),
                             session.sending(),
                             session.connection(),

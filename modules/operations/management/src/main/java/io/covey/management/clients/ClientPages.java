@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lists clients in pages, ordered by client id. Joins the sessions from the buckets with the endpoints from the nodes.
- * A search by endpoint queries the nodes first, and repeats until the page is full. Confined to the management event
- * loop.
+ * Unless the buckets record connections, a search by endpoint queries the nodes first. It repeats until the page is full.
+ * Confined to the management event loop.
  */
 final class ClientPages {
 
@@ -83,7 +83,7 @@ final class ClientPages {
         }
 
         void step() {
-            if (filter.endpoint().isAny()) {
+            if (!filter.searchesHistories()) {
                 ask(filter.sessions(), after, max, this::joined);
             } else {
                 endpoints.search(
@@ -139,7 +139,8 @@ final class ClientPages {
                 missing = missing.withNodes(answers.silent());
                 String cursor = next;
                 for (SessionSummary line : lines) {
-                    LatestConnection endpoint = known.get(line.clientId());
+                    LatestConnection endpoint =
+                            LatestConnection.of(line.clientId(), line.last(), known.get(line.clientId()));
                     if (page.size() == max) {
                         cursor = page.get(max - 1).clientId();
                         break;

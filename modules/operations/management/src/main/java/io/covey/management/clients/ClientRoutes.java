@@ -37,6 +37,7 @@ public final class ClientRoutes implements Routes {
 
     private static final int UNAVAILABLE = 503;
 
+    private final RunningBroker broker;
     private final ClientPages pages;
     private final SortedClients sorted;
     private final ClientDetails one;
@@ -55,6 +56,7 @@ public final class ClientRoutes implements Routes {
             Health health,
             PayloadViews payloads) {
         ClientEndpointLookup endpoints = new ClientEndpointLookup(vertx, broker, clusterRpc, own, health);
+        this.broker = broker;
         this.pages = new ClientPages(vertx, broker, endpoints, health);
         Rankings rankings = new Rankings(vertx, broker);
         this.sorted = new SortedClients(rankings, pages);
@@ -72,6 +74,7 @@ public final class ClientRoutes implements Routes {
                 .on(ClientsApi.LIST, this::list)
                 .on(ClientsApi.ACT_ON_ALL, actions::actOnAll)
                 .on(ClientsApi.SHOW, one::show)
+                .on(ClientsApi.LAST_CONNECTION, one::showLastConnection)
                 .on(ClientsApi.QUEUE, one::showQueue)
                 .on(ClientsApi.COUNTERS, counts::show)
                 .on(ClientsApi.ACT, actions::actOnOne)
@@ -81,7 +84,7 @@ public final class ClientRoutes implements Routes {
     }
 
     private void list(ClientQuery given, Reply<ClientList> reply) {
-        ClientFilter filter = ClientFilter.of(given.selector());
+        ClientFilter filter = ClientFilter.of(given.selector()).forCluster(broker, true);
         int max = given.limit();
         String after = Objects.requireNonNullElse(given.after(), "");
         RankedQuery.Sessions query = sorted.query(given, filter);

@@ -2,21 +2,30 @@ package io.covey.management.clients;
 
 import io.covey.api.ClientsApi.ClientContact;
 import io.covey.api.ClientsApi.ClientSummary;
+import io.covey.api.ClientsApi.LastSeen;
 import io.covey.api.SessionsApi.SessionView;
+import io.covey.bucket.command.Result;
 import io.covey.bucket.command.Result.SessionSummary;
+import io.covey.bucket.model.seen.ConnectionEnd;
+import io.covey.bucket.model.seen.LastConnection;
 import io.covey.management.query.ClusterTime;
+import io.covey.observability.DisconnectCauses;
+import io.covey.observability.MessageId;
 import org.jspecify.annotations.Nullable;
 
-/** Joins a session with its client's latest connection, which is null if it is in no node's history. */
+/** Joins a session with its client's latest connection, from its bucket and from the nodes' histories. */
 final class ClientViews {
     private ClientViews() {}
 
-    static ClientSummary summary(SessionSummary line, @Nullable LatestConnection latest, long clusterMillis) {
+    static ClientSummary summary(SessionSummary line, @Nullable LatestConnection inHistory, long clusterMillis) {
+        LatestConnection latest = LatestConnection.of(line.clientId(), line.last(), inHistory);
         return new ClientSummary(
                 line.clientId(),
                 state(line.connected()),
                 contact(latest, clusterMillis),
-                ClusterTime.toInstantOrNull(line.disconnectedAtMillis(), clusterMillis),
+                ClusterTime.toInstantOrNull(
+                        LastConnection.disconnectedAtMillis(line.last(), line.disconnectedAtMillis()), clusterMillis),
+                lastSeen(line.last(), line.trait(), line.disconnectedAtMillis(), clusterMillis),
                 SessionViews.expiry(line.expirySeconds()),
                 latest == null || latest.subscriptions() == null ? line.subscriptions() : latest.subscriptions(),
                 line.queueMessages(),
@@ -24,17 +33,43 @@ final class ClientViews {
                 line.droppedByQueueLimit());
     }
 
-    static ClientSummary summary(SessionView session, @Nullable LatestConnection latest, long clusterMillis) {
+    static ClientSummary summary(
+            Result.SessionDescription stored,
+            SessionView session,
+            @Nullable LatestConnection inHistory,
+            long clusterMillis) {
+        SessionSummary.Trait trait = stored.prepared() ? SessionSummary.Trait.PREPARED : SessionSummary.Trait.NONE;
         return new ClientSummary(
                 session.clientId(),
                 state(session.connected()),
-                contact(latest, clusterMillis),
+                contact(LatestConnection.of(stored.clientId(), stored.last(), inHistory), clusterMillis),
                 session.disconnectedAt(),
+                lastSeen(stored.last(), trait, stored.disconnectedAtMillis(), clusterMillis),
                 session.expirySeconds(),
                 session.subscriptions().size(),
                 session.queue().messages(),
                 session.queue().bytes(),
                 session.drops().getOrDefault("queue_full", 0L));
+    }
+
+    /** @param offlineSinceMillis when the session was created or went offline, or -1 */
+    private static LastSeen lastSeen(
+            @Nullable LastConnection last, SessionSummary.Trait trait, long offlineSinceMillis, long clusterMillis) {
+        ConnectionEnd end = last == null ? null : last.end();
+        boolean never = trait == SessionSummary.Trait.PREPARED && last == null;
+        boolean ended = trait == SessionSummary.Trait.ENDED;
+        String cause = end == null ? null : DisconnectCauses.of(end.reason());
+        return new LastSeen(
+                never
+                        ? null
+                        : ClusterTime.toInstantOrNull(
+                                end == null ? offlineSinceMillis : end.seenAtMillis(), clusterMillis),
+                end == null ? null : emptyToNull(end.reason()),
+                cause,
+                cause == null ? null : MessageId.of(cause).id(),
+                ended ? null : ClusterTime.toInstantOrNull(offlineSinceMillis, clusterMillis),
+                never ? Boolean.TRUE : null,
+                ended ? Boolean.TRUE : null);
     }
 
     private static String state(boolean connected) {

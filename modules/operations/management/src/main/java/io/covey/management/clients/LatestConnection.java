@@ -1,6 +1,8 @@
 package io.covey.management.clients;
 
 import io.covey.api.binding.OmitIfNull;
+import io.covey.bucket.model.seen.ConnectionOrigin;
+import io.covey.bucket.model.seen.LastConnection;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,35 @@ record LatestConnection(
         String listener,
         @Nullable String protocol,
         @OmitIfNull @Nullable Integer subscriptions) {
+    /**
+     * Returns the connection that a bucket has recorded. A node's history has all attributes and the transient
+     * subscriptions, so it is preferred for the same connection, and used if there is no record.
+     */
+    static @Nullable LatestConnection of(
+            String clientId, @Nullable LastConnection stored, @Nullable LatestConnection inHistory) {
+        if (stored == null) {
+            return inHistory;
+        }
+        ConnectionOrigin origin = stored.origin();
+        if (inHistory != null && inHistory.address.equals(origin.address()) && inHistory.node.equals(origin.node())) {
+            return inHistory;
+        }
+        ConnectionOrigin.Certificate certificate = origin.certificate();
+        return new LatestConnection(
+                origin.node(),
+                clientId,
+                stored.end() == null,
+                origin.connectedAtMillis(),
+                origin.user(),
+                "",
+                origin.authMethod(),
+                certificate == null ? Map.of() : certificate.attributes(),
+                origin.address(),
+                origin.listener(),
+                SessionViews.version(origin.protocolLevel()),
+                inHistory == null || !inHistory.connected ? null : inHistory.subscriptions);
+    }
+
     /** Returns the more recent connection. An open one wins over a closed one, regardless of timestamps. */
     LatestConnection newer(LatestConnection other) {
         boolean isNewer = connected == other.connected ? connectedAt >= other.connectedAt : connected;

@@ -12,11 +12,13 @@ import io.covey.broker.link.LiveConnection;
 import io.covey.broker.operator.SessionReport;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.Result.SessionDescription;
+import io.covey.bucket.model.seen.LastConnection;
 import io.covey.management.query.ClusterTime;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.Subscription;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -59,7 +61,7 @@ final class SessionViews {
                 owner == null ? null : new SessionOwner(Long.toString(owner.node()), owner.shard()),
                 expiry(session.expirySeconds()),
                 session.expirySeconds() == NEVER_SECONDS,
-                time(session.disconnectedAtMillis()),
+                time(report.disconnectedAtMillis()),
                 report.subscriptions().stream().map(SessionViews::subscription).toList(),
                 queue(report),
                 session.receivedUnreleased(),
@@ -78,7 +80,7 @@ final class SessionViews {
         return new SessionEntry(
                 line.clientId(),
                 line.connected(),
-                time(line.disconnectedAtMillis()),
+                time(LastConnection.disconnectedAtMillis(line.last(), line.disconnectedAtMillis())),
                 expiry(line.expirySeconds()),
                 line.subscriptions(),
                 line.queueMessages(),
@@ -146,6 +148,23 @@ final class SessionViews {
                 live.view().receiveMaximum(),
                 live.view().publishesPending(),
                 live.view().writable());
+    }
+
+    static @Nullable String version(int level) {
+        return Arrays.stream(ProtocolVersion.values())
+                .filter(each -> each.level() == level)
+                .findFirst()
+                .map(SessionViews::version)
+                .orElse(null);
+    }
+
+    /** Returns the protocol level of a version in the REST API, or 0 for the empty string. */
+    static int level(String version) {
+        return Arrays.stream(ProtocolVersion.values())
+                .filter(each -> version(each).equals(version))
+                .mapToInt(ProtocolVersion::level)
+                .findFirst()
+                .orElse(0);
     }
 
     static String version(ProtocolVersion version) {

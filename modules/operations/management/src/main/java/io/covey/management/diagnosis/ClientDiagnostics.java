@@ -6,6 +6,7 @@ import io.covey.api.ValidationsApi.ValidationView;
 import io.covey.broker.operator.GroupReport;
 import io.covey.broker.operator.SessionReport;
 import io.covey.broker.tenant.TenantReport;
+import io.covey.bucket.model.seen.LastConnection;
 import io.covey.observability.ClientHistory;
 import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
@@ -46,6 +47,10 @@ final class ClientDiagnostics {
     /** The client's session; null if there is none or the lookup failed. */
     @Nullable
     SessionReport session;
+
+    /** The connection that the client's bucket has recorded, or null. */
+    @Nullable
+    LastConnection last;
 
     /** The error of the session lookup, or the empty string if it succeeded. */
     String sessionTrouble = "";

@@ -11,11 +11,16 @@ import io.covey.bucket.command.GroupQueuesQuery;
 import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.SessionKind;
+import io.covey.bucket.model.seen.ConnectionEnd;
+import io.covey.bucket.model.seen.ConnectionOrigin;
+import io.covey.bucket.model.seen.LastConnection;
 import io.covey.observability.ClientMessage;
+import io.covey.observability.DisconnectCauses;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.Subscription;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongFunction;
@@ -61,6 +66,7 @@ final class Diagnosis {
         }
         DropFindings.addInvalidMessages(facts, findings);
         DropFindings.addCleanStart(facts, findings);
+        addLastConnection();
         SessionReport session = facts.session;
         if (session == null) {
             explainMissingSession();
@@ -188,10 +194,13 @@ final class Diagnosis {
             add(Finding.SESSION_UNKNOWN, "why", facts.sessionTrouble);
         }
         HistoryEvent end = newest("disconnected", "takenOver", "connected");
+        ConnectionEnd stored = facts.last == null ? null : facts.last.end();
         addTakeovers();
         if (!addRefusal() && facts.sessionTrouble.isEmpty()) {
             if (end != null && leftWithoutSubscription(end)) {
                 addRefusedSubscription();
+            } else if (stored != null) {
+                add(Finding.SESSION_GONE, "at", time.apply(stored.disconnectedAtMillis()), "why", causeOf(stored));
             } else if (end != null) {
                 add(
                         Finding.SESSION_GONE,
@@ -241,7 +250,7 @@ final class Diagnosis {
             add(session.state() == SendState.CONNECTION_UNKNOWN ? Finding.NODE_SILENT : Finding.CONNECTING);
         } else {
             addRefusal();
-            addOffline(session.session().prepared() ? Finding.PREPARED : Finding.AWAY, "");
+            addOffline(session.session().prepared() && facts.last == null ? Finding.PREPARED : Finding.AWAY, "");
         }
     }
 
@@ -259,18 +268,60 @@ final class Diagnosis {
     private void addOffline(Finding finding, String filter) {
         SessionReport session = Objects.requireNonNull(facts.session, "only with a session");
         HistoryEvent end = newest("disconnected", "takenOver", "violation");
+        ConnectionEnd stored = facts.last == null ? null : facts.last.end();
         add(
                 finding,
                 "at",
-                time.apply(session.session().disconnectedAtMillis()),
+                time.apply(session.disconnectedAtMillis()),
                 "why",
-                end == null
-                        ? ClientMessage.UNKNOWN_CAUSE.cause()
-                        : end.details().why(),
+                stored != null
+                        ? causeOf(stored)
+                        : end == null
+                                ? ClientMessage.UNKNOWN_CAUSE.cause()
+                                : end.details().why(),
                 "waiting",
                 Integer.toString(session.waiting()),
                 "filter",
                 filter);
+    }
+
+    /** Explains a recorded disconnect. A node's history has more detail, unless it has only earlier connections. */
+    private String causeOf(ConnectionEnd stored) {
+        HistoryEvent end = newest("disconnected", "takenOver", "violation");
+        ConnectionOrigin origin = Objects.requireNonNull(facts.last).origin();
+        return end != null && end.details().address().equals(origin.address())
+                ? end.details().why()
+                : DisconnectCauses.of(stored.reason());
+    }
+
+    private void addLastConnection() {
+        LastConnection last = facts.last;
+        if (last == null || last.end() == null) {
+            return;
+        }
+        ConnectionOrigin origin = last.origin();
+        add(
+                Finding.LAST_CONNECTION,
+                "at",
+                time.apply(last.end().seenAtMillis()),
+                "node",
+                origin.node(),
+                "address",
+                origin.address(),
+                "connectedAt",
+                time.apply(origin.connectedAtMillis()));
+        if (!origin.user().isEmpty()) {
+            add(Finding.LAST_USER, "user", origin.user());
+        }
+        ConnectionOrigin.Certificate certificate = origin.certificate();
+        if (certificate != null) {
+            add(
+                    Finding.LAST_CERTIFICATE,
+                    "serial",
+                    certificate.serial(),
+                    "expires",
+                    Instant.ofEpochSecond(certificate.expiresEpochSeconds()).toString());
+        }
     }
 
     // Findings about queued and dropped messages.

@@ -23,6 +23,7 @@ import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
 import io.covey.management.http.Responses;
 import io.covey.management.http.Routes;
+import io.covey.management.query.LastConnectionLookup;
 import io.covey.management.query.Rankings;
 import io.covey.management.query.RunningBroker;
 import io.covey.management.query.TenantParameter;
@@ -207,7 +208,7 @@ public final class ExplainRoutes implements Routes {
     }
 
     private void conclude(Reply<Explanation> reply, ClientDiagnostics facts) {
-        if (facts.session == null && facts.sessionTrouble.isEmpty() && facts.events.isEmpty()) {
+        if (facts.last == null && facts.session == null && facts.sessionTrouble.isEmpty() && facts.events.isEmpty()) {
             near.find(facts.client, facts.deadline, found -> {
                 facts.near = found;
                 respond(reply, facts);
@@ -259,6 +260,7 @@ public final class ExplainRoutes implements Routes {
                 public void found(SessionReport report) {
                     answered(() -> {
                         facts.session = report;
+                        facts.last = report.session().last();
                         askExpectedInvalid(report);
                         if (report.live() != null) {
                             readGroups(report);
@@ -268,7 +270,7 @@ public final class ExplainRoutes implements Routes {
 
                 @Override
                 public void unknown() {
-                    answered(() -> {});
+                    answered(() -> askLastConnection(partition));
                 }
 
                 @Override
@@ -279,6 +281,22 @@ public final class ExplainRoutes implements Routes {
                     });
                 }
             });
+        }
+
+        private void askLastConnection(int partition) {
+            Node node = broker.serving();
+            if (node != null) {
+                open++;
+                LastConnectionLookup.find(node, facts.client, own).onComplete(found -> {
+                    if (found.succeeded()) {
+                        facts.last =
+                                found.result().map(Result.SessionSummary::last).orElse(null);
+                    } else {
+                        facts.missingPartitions.add(partition);
+                    }
+                    asked();
+                });
+            }
         }
 
         private void askExpectedInvalid(SessionReport session) {

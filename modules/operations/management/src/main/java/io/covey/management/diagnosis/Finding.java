@@ -321,6 +321,11 @@ public enum Finding {
             "The state of the group {filter} is unknown: a partition is unavailable, or the group is still being converted after an upgrade from Covey 0.1.",
             ""),
     CONNECTED(Result.OK, "{client} is connected to node {node} from {address}."),
+    LAST_CONNECTION(
+            Result.INFO,
+            "{client} was last seen at {at}. It had connected to node {node} from {address} at {connectedAt}."),
+    LAST_USER(Result.INFO, "Its user was {user}."),
+    LAST_CERTIFICATE(Result.INFO, "Its certificate had the serial number {serial}, and is valid until {expires}."),
     SUBSCRIBED(Result.OK, "The subscription to {filter} (QoS {qos}) matches the topic."),
     MAY_PUBLISH(Result.OK, "The ACL allows the client to publish to the topic."),
     PUBLISH_ACL_UNKNOWN(Result.UNKNOWN, "{client} is not connected, so its ACL was not checked."),

@@ -5,6 +5,7 @@ import io.covey.api.DiagnosisApi.EventDetails;
 import io.covey.api.DiagnosisApi.HistoryEvent;
 import io.covey.auth.AuthenticatorChain;
 import io.covey.broker.spi.Redaction;
+import io.covey.bucket.model.seen.ConnectionOrigin;
 import io.covey.config.AccessKeys;
 import io.covey.config.AuthKeys;
 import io.covey.config.Configuration;
@@ -77,16 +78,25 @@ final class OfflineAcl {
                 && !Namespace.containing(owner).isTenant()) {
             return null;
         }
+        ConnectionOrigin stored = facts.last == null ? null : facts.last.origin();
+        // The rules of a client with a certificate may depend on its subject, which is not stored.
+        if (stored != null && stored.certificate() == null) {
+            return lastContact(facts, userName(stored.user(), owner), stored.address(), stored.listener());
+        }
         if (connected == null) {
             return owner == null ? null : new LastContact(new ClientIdentity(facts.client, owner, "", Map.of()), "");
         }
-        String user = userName(connected.user(), owner);
+        return lastContact(facts, userName(connected.user(), owner), connected.address(), connected.listener());
+    }
+
+    private static @Nullable LastContact lastContact(
+            ClientDiagnostics facts, @Nullable String user, String address, String listener) {
         if (user == null) {
             return null;
         }
-        String host = connected.address().replaceFirst(":\\d+$", "").replaceAll("[\\[\\]]", "");
+        String host = address.replaceFirst(":\\d+$", "").replaceAll("[\\[\\]]", "");
         return new LastContact(
-                new ClientIdentity(facts.client, user.isEmpty() ? null : user, host, Map.of()), connected.listener());
+                new ClientIdentity(facts.client, user.isEmpty() ? null : user, host, Map.of()), listener);
     }
 
     /** Returns the user of the history, or the session's owner, if any, where the history has redacted or truncated it. */

@@ -1,5 +1,6 @@
 package io.covey.server.settings;
 
+import io.covey.broker.spi.LastSeenSettings;
 import io.covey.broker.spi.SharedPolicies;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.QueueOverflow;
@@ -123,6 +124,14 @@ public final class LimitReader {
                         delayed(configuration),
                         topicFilters(configuration, MqttKeys.RECEIPT_TOPICS),
                         topicFilters(configuration, MqttKeys.SENDER_PROPERTY_TOPICS)));
+    }
+
+    static LastSeenSettings lastSeen(Configuration configuration) {
+        long bytes = configuration.get(MqttKeys.LAST_SEEN_BYTES);
+        return new LastSeenSettings(
+                configuration.get(MqttKeys.LAST_SEEN),
+                configuration.get(MqttKeys.LAST_SEEN_RETENTION).toMillis(),
+                bytes > 0 ? bytes : Runtime.getRuntime().maxMemory() / 32);
     }
 
     private static List<String> topicFilters(Configuration configuration, Key<List<String>> key) {

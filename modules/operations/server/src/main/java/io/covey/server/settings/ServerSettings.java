@@ -259,6 +259,7 @@ public record ServerSettings(
         return node.with(LimitReader.sharedPolicies(configuration))
                 .withLingering(lingerMicros, configuration.micros(ClusterKeys.BATCH_LAZY_LINGER))
                 .withWaitingBytesMax(configuration.get(MqttKeys.WAITING_BYTES))
+                .with(LimitReader.lastSeen(configuration))
                 .withLease(configuration.millis(ClusterKeys.LEASE))
                 .withStuckAfter(configuration.millis(MqttKeys.SESSION_STUCK_AFTER));
     }

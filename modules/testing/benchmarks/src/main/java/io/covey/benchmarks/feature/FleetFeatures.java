@@ -4,6 +4,7 @@ import static io.covey.benchmarks.feature.BlockingClient.message;
 import static io.covey.benchmarks.feature.MessageFeatures.PAYLOAD;
 import static io.covey.benchmarks.feature.Timing.Via.CLI;
 import static io.covey.benchmarks.feature.Timing.Via.DASHBOARD;
+import static io.covey.benchmarks.feature.Timing.Via.MQTT;
 import static io.covey.benchmarks.feature.Timing.Via.REST;
 
 import io.vertx.core.json.JsonArray;
@@ -29,6 +30,7 @@ final class FleetFeatures {
     private static final String HEALTH = CLI.of("health");
     private static final int IMPORT_SESSIONS = 50_000;
     private static final int FLEET_RATIO = 25;
+    private static final int VISITORS_MAX = 2_000;
 
     /** The values of the path parameters and of the required query parameters. */
     private static final Map<String, String> ARGUMENTS = Map.of(
@@ -63,6 +65,9 @@ final class FleetFeatures {
             "/clients?clientId=*-77777",
             "/clients?user=nobody",
             "/clients?queued=true",
+            "/clients?silentSeconds=86400",
+            "/clients?silentSeconds=0&sort=offline",
+            "/clients?address=127.0.0.1",
             "/sessions?match=*-77777",
             "/subscriptions/all?contains=-77777/",
             "/topics/search?contains=-7777",
@@ -94,6 +99,7 @@ final class FleetFeatures {
             "export",
             "dashboard",
             "clients",
+            "clients --silent 0s --csv",
             "client meter-7",
             "sessions",
             "explain meter-7",
@@ -169,6 +175,14 @@ final class FleetFeatures {
                                 Map.of("subscriptions", List.of("cmd/${clientid}/#", "fleet"))));
             }
         });
+        int visitors = Math.min(VISITORS_MAX, (size - first) / 10);
+        bench.time(node, MQTT, "connect and leave, recorded", size)
+                .per(visitors)
+                .once(run -> {
+                    for (int i = 0; i < visitors; i++) {
+                        node.client("visitor-" + (first + i)).close();
+                    }
+                });
         try (BlockingClient backend = node.client("backend")) {
             IntFunction<String> device = i -> "meter-" + (first + 10 * i + 7);
             int count = (size - first) / 10;

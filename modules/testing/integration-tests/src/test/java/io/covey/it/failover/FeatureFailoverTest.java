@@ -123,7 +123,8 @@ class FeatureFailoverTest {
         PreparedSessionsFailover sessions = new PreparedSessionsFailover(site);
         TenantFailover tenant = new TenantFailover(site, 0);
         DeclaredGroupFailover group = new DeclaredGroupFailover(site);
-        site.prepare(sessions, tenant, group);
+        LastSeenFailover seen = new LastSeenFailover(site);
+        site.prepare(seen, sessions, tenant, group);
         cluster.awaitCopied();
         site.kill(0);
         String backup = directory.resolve("backup").toString();
@@ -133,6 +134,7 @@ class FeatureFailoverTest {
 
         NodeProcess restored = restoreToAnotherPartitionCount(backup);
         FailoverSite.run(sessions, "after the restore", () -> sessions.verifyRestored(restored));
+        FailoverSite.run(seen, "after the restore", () -> seen.verifyRestored(restored));
         FailoverSite.run(tenant, "after the restore", () -> tenant.verifyRestored(restored));
         FailoverSite.run(group, "after the restore", () -> group.verifyRestored(restored));
     }

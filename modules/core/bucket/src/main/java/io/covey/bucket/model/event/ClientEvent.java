@@ -3,8 +3,10 @@ package io.covey.bucket.model.event;
 import io.covey.bucket.model.DropReport;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
+import io.covey.protocol.ReasonCode;
 import io.covey.protocol.topic.EventKind;
 import io.covey.protocol.topic.Namespace;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +52,18 @@ public record ClientEvent(
 
         /** The connection's node has left the cluster without reporting the disconnect. */
         public static final String NODE_LOST = "node_lost";
+
+        /** Names the reason code with which a connection has closed. */
+        public static String reasonOf(ReasonCode reason) {
+            return switch (reason) { // EMQX's names where it has them
+                case SUCCESS -> "normal";
+                case UNSPECIFIED_ERROR -> "tcp_closed";
+                case KEEP_ALIVE_TIMEOUT -> "keepalive_timeout";
+                case SESSION_TAKEN_OVER -> TAKEN_OVER;
+                case ADMINISTRATIVE_ACTION -> "kicked";
+                default -> reason.name().toLowerCase(Locale.ROOT);
+            };
+        }
 
         @Override
         public EventKind kind() {

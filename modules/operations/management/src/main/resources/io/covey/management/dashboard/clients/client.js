@@ -27,12 +27,15 @@ function Connection({client}) {
   const counters = useAnswer(client.connection && `clients/${encodeURIComponent(client.clientId)}/counters`, ALIVE_SECONDS).answer;
   return html`<${Card} title=${t('client.connection')}>
     <${Facts} facts=${[
-      [t('common.state'), html`<${State} state=${client.state} id=${client.clientId} />`],
-      [t('client.delivery'), localized('sending', client.sending.state, client.sending.reason)],
-      [client.state === 'away' ? t('client.offlineSince') : t('client.connectedSince'), html`<${Time} at=${client.disconnectedAt ?? client.connectedAt} />`],
+      [t('common.state'), html`<${State} state=${client.state} id=${client.clientId} client=${client} />`],
+      [t('client.delivery'), client.sending && localized('sending', client.sending.state, client.sending.reason)],
+      [client.state === 'away' ? t('client.offlineSince') : t('client.connectedSince'), client.neverConnected ? null : html`<${Time} at=${client.disconnectedAt ?? client.connectedAt} />`],
+      [t('client.lastSeen'), client.lastSeenAt && html`<${Time} at=${client.lastSeenAt} />`],
+      [t('client.lastConnected'), client.lastSeenAt && client.connectedAt && html`<${Time} at=${client.connectedAt} />`],
+      [t('client.disconnectReason'), client.disconnectCause && localized('cause', client.disconnectCauseId, client.disconnectCause, {code: client.disconnectReason})],
       [t('frame.messages'), counters?.connected ? t('client.messageCounts', {published: counters.received, received: counters.sent}) : null],
       [t('common.user'), client.user && html`<${Said} text=${client.user} />`],
-      [t('client.owner'), client.boundTo ? html`<${Said} text=${client.boundTo} />` : html`<span class="faint">${t('client.noOwner')}</span>`],
+      [t('client.owner'), client.sessionEnded ? null : client.boundTo ? html`<${Said} text=${client.boundTo} />` : html`<span class="faint">${t('client.noOwner')}</span>`],
       [t('client.claimedUser'), client.claimedUser && client.claimedUser !== client.user ? html`<${Said} text=${client.claimedUser} />` : null],
       [t('client.authMethod'), client.authMethod ?? (client.user ? t('client.notVerified') : null)],
       [t('users.attributes'), client.attributes && html`<${Attributes} attributes=${client.attributes} />`],
@@ -41,7 +44,7 @@ function Connection({client}) {
       [t('common.mqttVersion'), client.protocol],
       [t('common.node'), client.node],
       [t('client.keepAlive'), connection.keepAliveSeconds === 0 ? t('client.keepAliveOff') : connection.keepAliveSeconds && t('client.seconds', {n: connection.keepAliveSeconds})],
-      [t('client.sessionExpiry'), client.expirySeconds === null ? t('client.neverExpires') : client.expirySeconds === 0 ? t('client.expiresOnDisconnect') : exactDuration(client.expirySeconds)],
+      [t('client.sessionExpiry'), client.sessionEnded ? null : client.expirySeconds === null ? t('client.neverExpires') : client.expirySeconds === 0 ? t('client.expiresOnDisconnect') : exactDuration(client.expirySeconds)],
     ]} /><//>`;
 }
 
@@ -94,10 +97,12 @@ const ENDS = {
  */
 function Unknown({id, failure}) {
   const refused = useAnswer(`refusals?${new URLSearchParams({clientId: id, limit: 20})}`, ALIVE_SECONDS);
+  const last = useAnswer(`clients/${encodeURIComponent(id)}/last-connection`, ALIVE_SECONDS);
   const events = refused.answer?.refusals.filter((event) => event.clientId === id) ?? [];
   return html`${failure ? html`<${Failure} failure=${failure} />`
     : html`<${Notice} kind="warning" title=${t('client.noSession')}>${ENDS[events[0]?.event] ?? t('client.offlineWithoutSession')}<//>`}
     <${Sharing} events=${events} />
+    ${!last.failure && last.answer?.sessionEnded && html`<${Connection} client=${last.answer} />`}
     ${events.length > 0 && html`<${Card} title=${t('client.connectionHistory')}><${Timeline} events=${events} /><//>`}`;
 }
 

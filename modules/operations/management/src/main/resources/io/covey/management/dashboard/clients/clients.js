@@ -21,9 +21,12 @@ const MANY_SECONDS = 15;
 /** A leading minus sorts in descending order. */
 const ORDERS = [['id', t('common.clientId')], ['-id', t('clients.byIdDescending')], ['-queue', t('clients.byQueue')],
   ['-dropped', t('clients.byDropped')], ['offline', t('clients.byOffline')]];
-const FILTERS = ['clientId', 'user', 'address', 'listener', 'protocol', 'state', 'queued', 'dropped', 'tenant', 'offlineSeconds'];
+const FILTERS = ['clientId', 'user', 'address', 'listener', 'protocol', 'state', 'queued', 'dropped', 'tenant', 'offlineSeconds', 'silentSeconds'];
 
-export function State({state, id = ''}) {
+export function State({state, id = '', client = {}}) {
+  if (client.neverConnected || client.sessionEnded) {
+    return html`<${Badge}>${client.neverConnected ? t('clients.neverConnected') : t('clients.noSession')}<//>`;
+  }
   // The session of a bridge is open even while the bridge cannot reach its remote broker.
   if (state === 'connected' && id.startsWith('$bridge/')) {
     return html`<a href=${address('bridges')}>${t('clients.bridge')}</a>`;
@@ -44,6 +47,7 @@ function Filters({chosen, order, set}) {
     ${(hasTenants || chosen.tenant) && search('tenant', t('tenants.tenant'), '')}
     ${choice('state', t('common.state'), [['', t('clients.all')], ['connected', t('common.connected')], [chosen.state === 'away' ? 'away' : 'offline', t('clients.offline')]])}
     <${Duration} label=${t('clients.offlineFor')} initial=${Number(chosen.offlineSeconds) || 0} set=${(offlineSeconds) => set({offlineSeconds})} />
+    <${Duration} label=${t('clients.silentFor')} initial=${Number(chosen.silentSeconds) || 0} set=${(silentSeconds) => set({silentSeconds})} />
     <${Choice} label=${t('retained.order')} value=${order} options=${ORDERS} set=${(value) => set({order: value})} />
     <label class="check"><input type="checkbox" checked=${chosen.queued === 'true'} onChange=${(event) => set({queued: event.target.checked ? 'true' : ''})} />${t('clients.queuedMessages')}</label>
     <label class="check"><input type="checkbox" checked=${chosen.dropped === 'true'} onChange=${(event) => set({dropped: event.target.checked ? 'true' : ''})} />${t('clients.droppedMessages')}</label>
@@ -53,7 +57,6 @@ function Filters({chosen, order, set}) {
       ${search('listener', t('common.listener'), 'tcp')}
       ${choice('protocol', t('common.mqttVersion'), [['', t('clients.all')], ['5.0', '5.0'], ['3.1.1', '3.1.1'], ['3.1', '3.1']])}`
     : html`<button type="button" class="quiet" onClick=${() => setMore(true)}>${t('clients.moreFilters')}</button>`}
-    ${FILTERS.slice(1, 5).some((name) => chosen[name]) && html`<small class="faint">${t('clients.filterLimitation')}</small>`}
   </form>`;
 }
 
@@ -68,9 +71,9 @@ function sortable(text, orders, order, set) {
 }
 
 function checkboxes(clients, selected, select) {
-  const ids = clients.map((client) => client.clientId);
+  const ids = clients.filter((client) => !client.sessionEnded).map((client) => client.clientId);
   const all = ids.every((id) => selected.includes(id));
-  return [t('clients.select'), ({clientId: id}) => html`<input type="checkbox" aria-label=${t('clients.selectClient', {id})} checked=${selected.includes(id)}
+  return [t('clients.select'), ({clientId: id, sessionEnded}) => !sessionEnded && html`<input type="checkbox" aria-label=${t('clients.selectClient', {id})} checked=${selected.includes(id)}
       onChange=${() => select(selected.includes(id) ? selected.filter((each) => each !== id) : [...selected, id])} />`,
   'select', {content: html`<input type="checkbox" aria-label=${t('clients.selectAll')} checked=${all} onChange=${() => select(all ? [] : ids)} />`}];
 }
@@ -80,7 +83,7 @@ function Found({clients, order, set, selected, select}) {
   return html`<${Table} label=${t('common.clients')} rows=${clients} keyOf=${(client) => client.clientId} empty=${t('clients.noClientMatches')} columns=${[
     ...(select ? [checkboxes(clients, selected, select)] : []),
     sorted(t('common.clientId'), (client) => html`<${ClientLink} id=${client.clientId} />`, '', 'id', '-id'),
-    [t('common.state'), (client) => html`<${State} state=${client.state} id=${client.clientId} />`],
+    [t('common.state'), (client) => html`<${State} state=${client.state} id=${client.clientId} client=${client} />`],
     sorted(t('clients.since'), (client) => html`<${Time} at=${client.disconnectedAt ?? client.connectedAt} />`, '', 'offline'),
     [t('common.user'), (client) => client.user ? html`<${Said} text=${client.user} max=${24} />` : '–', 'short'],
     [t('common.address'), (client) => client.address ?? '–', 'short'],
