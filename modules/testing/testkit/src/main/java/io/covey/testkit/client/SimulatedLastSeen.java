@@ -106,7 +106,7 @@ public final class SimulatedLastSeen implements SimulatedFeature {
     public SimulatedLastSeen(SimulatedClient.Environment world) {
         this.events = world.events();
         for (int i = 0; i < DEVICES; i++) {
-            devices.add(new Device(world, "visitor" + i));
+            devices.add(new Device(world, "roamer" + i));
         }
     }
 
