@@ -5,6 +5,7 @@ import io.covey.broker.declared.DeclaredGroups;
 import io.covey.broker.delayed.DelayedPort;
 import io.covey.broker.link.ShardMessage;
 import io.covey.broker.memory.NodeAccount;
+import io.covey.broker.migration.ImportBatch;
 import io.covey.broker.operator.AdminPort;
 import io.covey.broker.operator.ClientWaits;
 import io.covey.broker.operator.ConnectionShedding;
@@ -627,6 +628,12 @@ public final class Node {
             List<PreparedSession> sessions, boolean dryRun, Consumer<List<PreparationOutcome>> done) {
         Shard shard = shards.get(operatorShard());
         shard.loop.submit(() -> shard.changes().prepareSessions(sessions, dryRun, done));
+    }
+
+    /** Stores items of another broker; see {@code OperatorChanges.importItems}. Thread-safe. */
+    public void importItems(ImportBatch batch, Consumer<List<ImportBatch.Outcome>> done) {
+        Shard shard = shards.get(operatorShard());
+        shard.loop.submit(() -> shard.changes().importItems(batch, done));
     }
 
     /** Moves one session's queued messages to another session; see {@link QueueMove}. Thread-safe. */

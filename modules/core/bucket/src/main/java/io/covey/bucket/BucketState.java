@@ -11,6 +11,7 @@ import io.covey.bucket.command.DelayedCommand;
 import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.command.GroupCommand;
+import io.covey.bucket.command.ImportStep;
 import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.OutboxEffect;
@@ -34,6 +35,7 @@ import io.covey.bucket.group.SharedMessageTransfer;
 import io.covey.bucket.legacy.Format14Eviction;
 import io.covey.bucket.legacy.Format8Groups;
 import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.migration.Imports;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.move.QueueMoves;
@@ -106,6 +108,7 @@ public final class BucketState {
     private final SessionMaintenance maintenance;
     private final OperatorQueries queries;
     private final QueueMoves moves;
+    private final Imports imports;
     private final RankedSearch ranked;
     private final SlicedSearch sliced;
     private final QueueSpiller spiller;
@@ -148,6 +151,7 @@ public final class BucketState {
         probe = new QueueProbe(memoryAccount, index, sessions, groups);
         maintenance = new SessionMaintenance(memoryAccount, sessions, eviction);
         queries = new OperatorQueries(sessions);
+        imports = new Imports(memoryAccount, sessions, connections, retained);
         moves = new QueueMoves(memoryAccount, spillIndex, sessions, outbox, appendOrigins);
         delayed = new DelayedStore(memoryAccount, outbox, appendOrigins, retained::checkDelayed);
         sliced = new SlicedSearch(sessions, maintenance, retained, delayed);
@@ -304,6 +308,7 @@ public final class BucketState {
             case ACKNOWLEDGE -> queues.acknowledge((Command.Acknowledge) command, nowMillis);
             case OPEN_SESSION -> sessions.open((Command.OpenSession) command, nowMillis);
             case PREPARE_SESSION -> connections.prepare((Command.PrepareSession) command, nowMillis);
+            case IMPORT_ITEM -> imports.apply((ImportStep) command, nowMillis);
             case CLOSE_SESSION -> sessions.close((Command.CloseSession) command, nowMillis);
             case SUBSCRIBE -> connections.subscribe((Command.Subscribe) command, nowMillis);
             case UNSUBSCRIBE -> connections.unsubscribe((Command.Unsubscribe) command, nowMillis);
@@ -605,6 +610,10 @@ public final class BucketState {
 
     public DelayedStore delayed() {
         return delayed;
+    }
+
+    Imports imports() {
+        return imports;
     }
 
     EventLog eventLog() {

@@ -102,6 +102,23 @@ enum SnapshotSection {
         void read(BucketState state, ByteReader in) {
             state.sessions().lastConnections().read(in);
         }
+    },
+    /** How far the imports from other brokers have come. */
+    IMPORTS {
+        @Override
+        boolean isPresent(BucketState state) {
+            return !state.imports().isEmpty();
+        }
+
+        @Override
+        void write(BucketState state, ByteWriter out) {
+            state.imports().write(out);
+        }
+
+        @Override
+        void read(BucketState state, ByteReader in) {
+            state.imports().read(in);
+        }
     };
 
     private static final int END = 0;

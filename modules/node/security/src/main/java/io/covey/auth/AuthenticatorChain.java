@@ -272,6 +272,16 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
         return admission.withStoredRules(client);
     }
 
+    /** Returns the owner for a session of this user name, or the empty string if no client could prove the name. */
+    public String sessionOwnerOf(String userName, boolean hasStoredUsers) {
+        boolean verifies = hasStoredUsers
+                || !allowsAnonymous()
+                || providers.all().stream()
+                        .anyMatch(method -> !(method instanceof PasswordFileAuthProvider passwords)
+                                || passwords.file().users() > 0);
+        return verifies ? OwnerNames.ofUser(userName) : "";
+    }
+
     /** Starts loading the stored user that {@link #withStoredRules} needs for this client. */
     public UserLookup lookUp(ClientIdentity client) {
         return admission.lookUp(client);

@@ -8,6 +8,7 @@ import io.covey.protocol.topic.Namespace;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,13 @@ record OwnerNames(boolean bindsSessions, String attribute) {
         }
         roles.forEach(role -> names.add("$role/" + role));
         return names;
+    }
+
+    /** Returns the name under which a user owns sessions, or the empty string for none. */
+    static String ofUser(String userName) {
+        List<String> names = new ArrayList<>(1);
+        addUser(new ClientIdentity("", userName, "", Map.of()), Namespace.GLOBAL, names);
+        return names.isEmpty() ? "" : names.getFirst();
     }
 
     /** Returns the user that a session's owner stands for, or null if it is none or has another kind of name. */

@@ -25,6 +25,7 @@ public final class RestApi {
                     ClientsApi.class,
                     DiagnosisApi.class,
                     SessionsApi.class,
+                    MigrationApi.class,
                     TenantsApi.class),
             section(
                     "Messages",

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.covey.admin.Administration;
 import io.covey.api.ExportApi;
 import io.covey.api.MessagesApi;
+import io.covey.api.MigrationApi;
 import io.covey.api.SessionsApi;
 import io.covey.api.UsersApi;
 import io.covey.api.binding.ApiJson;
@@ -92,6 +93,8 @@ public final class ManagementServer {
             new BodyCost(UserRoutes.IMPORT_BYTES_MAX, 900, 256),
             SessionsApi.IMPORT.path(),
             new BodyCost(UserRoutes.IMPORT_BYTES_MAX, 320, 128),
+            MigrationApi.IMPORT.path(),
+            new BodyCost(UserRoutes.IMPORT_BYTES_MAX, 0, 0),
             ExportApi.IMPORT.path(),
             new BodyCost(OverrideRoutes.IMPORT_BYTES_MAX, 900, 256),
             MessagesApi.PUBLISH.path(),

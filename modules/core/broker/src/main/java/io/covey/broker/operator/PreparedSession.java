@@ -42,7 +42,7 @@ public record PreparedSession(
     /** Returns why the session cannot be created under these settings, or null. */
     @Nullable
     String problem(SessionSettings settings) {
-        String problem = problemOfClientId(settings);
+        String problem = problemOfClientId(clientId, settings);
         if (problem != null) {
             return problem;
         }
@@ -62,7 +62,8 @@ public record PreparedSession(
         return problemOfFilters(settings);
     }
 
-    private @Nullable String problemOfClientId(SessionSettings settings) {
+    /** Returns why no session can be created in advance for this client id, or null. */
+    public static @Nullable String problemOfClientId(String clientId, SessionSettings settings) {
         String local = Namespace.local(clientId);
         int bytesMax = settings.packets().clientIdBytesMax();
         if (local.isEmpty() || TextLength.exceeds(local, bytesMax)) {

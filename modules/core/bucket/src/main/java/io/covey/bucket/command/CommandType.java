@@ -89,6 +89,7 @@ public enum CommandType {
     READ_ADMIN_CHANGES(108),
     RANK(109),
     PREPARE_SESSION(110),
+    IMPORT_ITEM(183),
     RANK_SLICE(115),
     READ_TENANTS(116),
     TRIM_TENANT(117),
@@ -302,6 +303,7 @@ public enum CommandType {
             case READ_ADMIN_CHANGES -> MaintenanceCommand.ReadAdminChanges.read(in);
             case RANK -> MaintenanceCommand.Rank.read(in);
             case PREPARE_SESSION -> Command.PrepareSession.read(in);
+            case IMPORT_ITEM -> ImportStep.read(in);
             case RANK_SLICE -> MaintenanceCommand.RankSlice.read(in);
             case READ_TENANTS -> MaintenanceCommand.ReadTenants.read(in);
             case TRIM_TENANT -> MaintenanceCommand.TrimTenant.read(in);

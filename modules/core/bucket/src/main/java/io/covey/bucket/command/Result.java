@@ -308,6 +308,23 @@ public sealed interface Result {
         }
     }
 
+    /** The result of an {@link ImportStep}. */
+    record Imported(Outcome outcome) implements Result {
+        /** The ordinals are serialized. */
+        public enum Outcome {
+            IMPORTED,
+            /** An earlier run has handled the item. */
+            EARLIER,
+            /** The bucket has kept its own session or retained message. */
+            EXISTS
+        }
+
+        @Override
+        public ResultType type() {
+            return ResultType.IMPORTED;
+        }
+    }
+
     /** The result of {@link Command.CloseSession}: whether the session was deleted along with its connection. */
     record SessionClosed(boolean ended) implements Result {
         @Override

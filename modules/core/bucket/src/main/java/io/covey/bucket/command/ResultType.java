@@ -57,6 +57,7 @@ public enum ResultType {
     ADMIN_CHANGES(105),
     RANKED(106),
     SESSION_PREPARED(110),
+    IMPORTED(183),
     RANKED_SLICE(115);
 
     /** The tag of a {@link #RETAINED_STORED} that has a shapes version. */

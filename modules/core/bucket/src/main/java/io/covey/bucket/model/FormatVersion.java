@@ -27,6 +27,9 @@ public final class FormatVersion {
     /** Buckets record each client's last connection, and searches can select by it. */
     public static final int LAST_CONNECTIONS = 15;
 
+    /** Buckets store the sessions and retained messages of another broker, each once. */
+    public static final int IMPORTS = 15;
+
     /** A purge can end at the messages that its preview has counted, and operators can page queues and read delayed payloads. */
     public static final int BOUNDED_PURGES = 15;
 

@@ -93,6 +93,12 @@ public final class RetainedStore {
         this.origins = origins;
     }
 
+    /** Returns whether the topic of this message has a retained message. */
+    public boolean has(Message message, long nowMillis) {
+        RetainedValue present = index.find(new RetainedValue(message, version));
+        return present != null && !present.message().isExpired(nowMillis);
+    }
+
     public Result retain(Command.StoreRetained retain, long nowMillis) {
         DeduplicationId origin = retain.origin();
         if (origin != null && origin.isOfLock()) {

@@ -71,6 +71,19 @@ final class CommandSamples extends Samples<Command> {
                 new Command.OpenSession("c", SHARD, true, 303, 304, null, 0, defaults, "u", null, List.of(), start));
         add("recorded", new Command.CloseSession("c", 301, 302, false, -1, null, new ConnectionEnd("r", 303, 304)));
         add(new EventCommand.RecordConnection("c", 301, start));
+        Message imported = new Message("t", new byte[] {1}, QoS.AT_LEAST_ONCE, false, Properties.EMPTY, 305, 306);
+        List<SpilledEntry> queued = List.of(new SpilledEntry(imported, 1, new int[] {307}, 0));
+        ImportItem session = new ImportItem.Session(
+                "c",
+                303,
+                "u",
+                List.of(new Subscription("f", QoS.AT_LEAST_ONCE, true, false, 0, 304)),
+                new Result.UnfinishedFlows(308, 309),
+                queued);
+        add(new ImportStep(new UUID(1, 2), 301, 302, false, session));
+        add("queue", new ImportStep(new UUID(1, 2), 301, 302, false, new ImportItem.Queue("c", queued)));
+        add("retained", new ImportStep(new UUID(1, 2), 301, 302, false, new ImportItem.Retained(imported)));
+        add("marker", new ImportStep(new UUID(1, 2), 301, 302, true, new ImportItem.Marker()));
         add(new Command.CloseSession("c", 301, -1, true, 302));
         add("reason", new Command.CloseSession("c", 301, 302, false, -1, "r"));
         add(new Command.CompleteTakeover("c", 301));

@@ -1,6 +1,7 @@
 package io.covey.cli.mosquitto;
 
 import io.covey.auth.password.AtomicTextFile;
+import io.covey.cli.mosquittodb.DatabaseImport;
 import io.covey.cli.terminal.Terminal;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
@@ -14,6 +15,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -23,15 +25,20 @@ import picocli.CommandLine.Parameters;
 /** Implements {@code covey import}. It prints a configuration only if that passes {@code covey check}. */
 @Command(
         name = "import",
-        description = "Translates a mosquitto.conf and prints the equivalent covey.yaml. Fails if Covey would be more"
-                + " permissive.")
-public final class ImportCommand implements Runnable {
+        description = {
+            "Translates a mosquitto.conf to a covey.yaml, or loads a mosquitto.db into a running cluster.",
+            "The translation fails if Covey would be more permissive.",
+            "Example: covey import /var/lib/mosquitto/mosquitto.db --dry-run"
+        })
+public final class ImportCommand implements Callable<Integer> {
     private static final String HEADER = "# Imported from Mosquitto by `covey import`.\n";
 
     @CommandLine.Spec
     CommandLine.Model.@Nullable CommandSpec spec;
 
-    @Parameters(paramLabel = "FILE", description = "a mosquitto.conf, or the JSON file of the dynamic security plugin")
+    @Parameters(
+            paramLabel = "FILE",
+            description = "a mosquitto.conf, a mosquitto.db, or the JSON file of the dynamic security plugin")
     Path file = Path.of("");
 
     @Option(
@@ -61,10 +68,24 @@ public final class ImportCommand implements Runnable {
                     "a mount of Mosquitto's container, as for docker run (default: those of a nearby Compose file)")
     List<String> volumes = new ArrayList<>();
 
+    @CommandLine.Mixin
+    DatabaseImport database = new DatabaseImport();
+
     @Override
-    public void run() {
+    public Integer call() throws InterruptedException {
+        if (DatabaseImport.isDatabase(file)) {
+            if (output != null || outputDirectory != null || !ignored.isEmpty() || !volumes.isEmpty()) {
+                throw new ConfigurationException(
+                        "--output, --output-directory, --ignore and --volume do not apply to a mosquitto.db");
+            }
+            return database.run(file);
+        }
+        if (database.hasOptions()) {
+            throw new ConfigurationException(file + " is not a mosquitto.db, which the given options need");
+        }
         try {
             translate();
+            return 0;
         } catch (ConfigurationException failure) {
             if (String.valueOf(failure.getMessage()).contains("no such file") && Files.exists(file)) {
                 throw new ConfigurationException(

@@ -9,7 +9,7 @@ final class UntranslatedOptions {
             "pid_file", "Covey writes no PID file; run it with a service manager",
             "user", "Covey runs as the user that starts it, who must be able to read the imported files",
             "autosave_interval autosave_on_changes", "not needed; Covey writes every change to disk immediately",
-            "persistence_file", "Covey does not read this file",
+            "persistence_file", "load this file with `covey import` once Covey runs",
             "store_clean_interval retry_interval", "obsolete; Mosquitto 2 ignores it too",
             "allow_duplicate_messages", "MQTT 5 clients get a copy per matching subscription, others one copy",
             "auto_id_prefix listener_auto_id_prefix", "assigned client ids have Covey's own prefix",

@@ -1,6 +1,7 @@
 package io.covey.management.messages;
 
 import io.covey.api.SubscriptionsApi.Subscriber;
+import io.covey.bucket.model.SessionKind;
 import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.TopicFilters;
 import java.util.Collection;
@@ -37,12 +38,12 @@ final class ExpectedReceivers {
         return expected;
     }
 
-    /** Expects the sessions and groups that subscribe to a topic, except the live streams of operators. */
+    /** Expects the sessions and groups that subscribe to a topic, except the live streams of operators. A bridge counts only if there is no other receiver, since it cannot acknowledge for a device. */
     static ExpectedReceivers of(String topic, List<Subscriber> subscribers, Collection<String> declaredGroups) {
         ExpectedReceivers expected = new ExpectedReceivers();
         expected.truncated = subscribers.size() >= SUBSCRIPTIONS_MAX;
         for (Subscriber each : subscribers) {
-            if (!OperatorClient.matches(each.clientId())) {
+            if (!OperatorClient.matches(each.clientId()) && !isBridge(each.clientId())) {
                 expected.clients.add(Namespace.local(each.clientId()));
                 if (each.share() == null) {
                     expected.sessions.add(each.clientId());
@@ -54,7 +55,23 @@ final class ExpectedReceivers {
         declaredGroups.stream()
                 .filter(filter -> TopicFilters.matches(TopicFilters.plainFilter(filter), topic))
                 .forEach(expected.groups::add);
+        if (expected.count() == 0) {
+            subscribers.stream()
+                    .map(Subscriber::clientId)
+                    .filter(ExpectedReceivers::isBridge)
+                    .forEach(expected.sessions::add);
+            expected.clients.addAll(expected.sessions);
+        }
         return expected;
+    }
+
+    private static boolean isBridge(@Nullable String clientId) {
+        return clientId != null && SessionKind.of(clientId) == SessionKind.BRIDGE;
+    }
+
+    /** Returns whether this receiver is a bridge that the caller has not asked for. */
+    boolean onlyForwards(@Nullable String clientId) {
+        return !named && isBridge(clientId);
     }
 
     /** Returns the number of sessions and groups, each of which has its own outcome. */

@@ -250,12 +250,28 @@ final class WaitingPublish implements AwaitedResponse.Listener {
         } else if (SinkInput.OPERATOR.equals(clientId) && DeliveryOutcome.QOS_0.equals(reason)) {
             checkForOnlyLiveStreams();
         } else if (receivers.includes(clientId, group)) {
-            receiver = receivers.count() > 1 ? null : clientId;
+            boolean forwards = receivers.onlyForwards(clientId);
+            receiver = receivers.count() > 1 || forwards ? null : clientId;
             if (response != null) {
                 response.delivered(
                         !redelivered && (!outcome.equals(UNCONFIRMED) || DeliveryOutcome.QOS_0.equals(reason)));
             }
-            ended(outcome, reason, () -> receivers.allHaveFailed(clientId, group));
+            if (forwards && reason == null) {
+                forwarded(clientId);
+            } else {
+                ended(outcome, reason, () -> receivers.allHaveFailed(clientId, group));
+            }
+        }
+    }
+
+    /** Handles the acknowledgement of a bridge's remote broker, which does not say that any device has the message. */
+    private void forwarded(@Nullable String bridge) {
+        String why = "only the bridge " + bridge
+                + " has forwarded the message, and no client of this cluster subscribes to it";
+        if (response == null) {
+            send(UNKNOWN, why, null);
+        } else {
+            timeoutReason = "timeout; " + why;
         }
     }
 

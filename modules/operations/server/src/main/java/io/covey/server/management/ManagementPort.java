@@ -54,6 +54,7 @@ import io.covey.management.integration.SourceRoutes;
 import io.covey.management.integration.SourceTestRoutes;
 import io.covey.management.messages.PayloadViews;
 import io.covey.management.messages.PublishRoutes;
+import io.covey.management.migration.MigrationRoutes;
 import io.covey.management.preview.PreviewRoutes;
 import io.covey.management.query.FindingSource;
 import io.covey.management.rebalance.RebalanceRoutes;
@@ -369,6 +370,12 @@ public final class ManagementPort {
                 new DelayedRoutes(vertx, node, payloads),
                 new ListenerRoutes(rpc, listeners::all),
                 new BackupRoutes(vertx, backup, administration.state(), metrics.meters()),
+                new MigrationRoutes(
+                        vertx,
+                        node,
+                        user -> administration
+                                .chain()
+                                .sessionOwnerOf(user, administration.state().hasUsersOrRoles())),
                 new ClientRoutes(vertx, node, rpc, metrics.history(), histories, health, payloads),
                 new RuleRoutes(settings.nodeName(), settings.plugins()::functions),
                 new RefusalRoutes(histories)));

@@ -1,0 +1,92 @@
+package io.covey.bucket.command;
+
+import io.covey.bucket.chunk.SpilledEntry;
+import io.covey.bucket.model.UnknownFormatException;
+import io.covey.protocol.ByteReader;
+import io.covey.protocol.ByteWriter;
+import io.covey.protocol.ListCodec;
+import io.covey.protocol.Message;
+import io.covey.routing.Subscription;
+import java.util.List;
+
+/** A piece of another broker's data, which one {@link ImportStep} stores atomically. The tags are serialized. */
+public sealed interface ImportItem {
+    /** Returns the item's messages. */
+    List<SpilledEntry> entries();
+
+    /**
+     * A session with the first messages of its queue.
+     *
+     * @param flows the sequences whose Packet Identifiers the other broker has left unfinished
+     */
+    record Session(
+            String clientId,
+            long expirySeconds,
+            String user,
+            List<Subscription> subscriptions,
+            Result.UnfinishedFlows flows,
+            List<SpilledEntry> entries)
+            implements ImportItem {
+        /** @throws IllegalArgumentException if the client id, the expiry or a subscription is invalid */
+        public Command.PrepareSession preparation() {
+            return new Command.PrepareSession(clientId, expirySeconds, user, subscriptions);
+        }
+    }
+
+    /** Further messages for the session of the preceding item. */
+    record Queue(String clientId, List<SpilledEntry> entries) implements ImportItem {}
+
+    /** A retained message. */
+    record Retained(Message message) implements ImportItem {
+        @Override
+        public List<SpilledEntry> entries() {
+            return List.of(new SpilledEntry(message, 0, new int[0], 0));
+        }
+    }
+
+    /** Records only that the sender has done something, so that a later run does not repeat it. */
+    record Marker() implements ImportItem {
+        @Override
+        public List<SpilledEntry> entries() {
+            return List.of();
+        }
+    }
+
+    static void write(ImportItem item, ByteWriter out) {
+        switch (item) {
+            case Session session -> {
+                out.u8(1)
+                        .string(session.clientId)
+                        .varLong(session.expirySeconds)
+                        .string(session.user);
+                ListCodec.write(session.subscriptions, (to, each) -> each.write(to), out);
+                writeEntries(session, out.varLong(session.flows.fromSequence()).varLong(session.flows.toSequence()));
+            }
+            case Queue queue -> writeEntries(queue, out.u8(2).string(queue.clientId));
+            case Retained retained -> retained.message.write(out.u8(3));
+            case Marker _ -> out.u8(4);
+        }
+    }
+
+    private static void writeEntries(ImportItem item, ByteWriter out) {
+        ListCodec.write(item.entries(), (to, entry) -> entry.write(to), out);
+    }
+
+    static ImportItem read(ByteReader in) {
+        int tag = in.u8();
+        return switch (tag) {
+            case 1 ->
+                new Session(
+                        in.string(),
+                        in.varLong(),
+                        in.string(),
+                        ListCodec.read(in, Subscription::read),
+                        new Result.UnfinishedFlows(in.varLong(), in.varLong()),
+                        ListCodec.read(in, SpilledEntry::read));
+            case 2 -> new Queue(in.string(), ListCodec.read(in, SpilledEntry::read));
+            case 3 -> new Retained(Message.read(in));
+            case 4 -> new Marker();
+            default -> throw new UnknownFormatException("an imported item", tag, 4);
+        };
+    }
+}

@@ -1,0 +1,147 @@
+package io.covey.management.migration;
+
+import io.covey.api.MigrationApi;
+import io.covey.api.MigrationApi.Migrated;
+import io.covey.api.MigrationApi.MigrationItem;
+import io.covey.api.MigrationApi.MigrationOutcome;
+import io.covey.api.MigrationApi.MigrationRequest;
+import io.covey.broker.Node;
+import io.covey.broker.migration.ImportBatch;
+import io.covey.broker.migration.ImportBatch.Outcome;
+import io.covey.broker.migration.ImportBatch.Status;
+import io.covey.bucket.model.FormatVersion;
+import io.covey.management.audit.AuditLog;
+import io.covey.management.http.ApiException;
+import io.covey.management.http.ApiRouter;
+import io.covey.management.http.Reply;
+import io.covey.management.http.Routes;
+import io.covey.management.messages.OperatorPublisher;
+import io.covey.management.query.RunningBroker;
+import io.covey.protocol.ReasonCode;
+import io.covey.protocol.packet.Publish;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.ext.web.Router;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** The route {@code /api/v1/migration}. Confined to the management event loop. */
+public final class MigrationRoutes implements Routes {
+    private static final int CONFLICT = 409;
+
+    private final Vertx vertx;
+    private final RunningBroker broker;
+    private final UnaryOperator<String> owners;
+
+    /** @param owners returns the owner for a session of a user name */
+    public MigrationRoutes(Vertx vertx, RunningBroker broker, UnaryOperator<String> owners) {
+        this.owners = owners;
+        this.vertx = vertx;
+        this.broker = broker;
+    }
+
+    @Override
+    public void mount(Router router) {
+        new ApiRouter(router).on(MigrationApi.IMPORT, this::importItems);
+    }
+
+    private void importItems(MigrationRequest request, Reply<Migrated> reply) {
+        Node node = broker.requireServing();
+        if (node.state().members().formatVersion() < FormatVersion.IMPORTS) {
+            throw new ApiException(
+                    CONFLICT, "an import needs format version " + FormatVersion.IMPORTS + "; complete the upgrade");
+        }
+        List<MigrationItem> items = request.body().items();
+        check(items);
+        MigrationItems converter = new MigrationItems(broker.operatorLoop().clusterMillis(), owners);
+        ImportBatch batch = new ImportBatch(
+                UUID.nameUUIDFromBytes(request.body().importId().getBytes(StandardCharsets.UTF_8)),
+                items.stream()
+                        .map(item -> new ImportBatch.Numbered(item.number(), converter.convert(item)))
+                        .toList(),
+                request.dryRun());
+        Publish message = isPublish(items.getFirst()) ? converter.publish(items.getFirst()) : null;
+        AuditLog.setWhat(
+                reply.context(),
+                (request.dryRun() ? "checks" : "imports") + " the items "
+                        + items.getFirst().number() + " to " + items.getLast().number() + " of the migration "
+                        + batch.importId());
+        (message == null || request.dryRun() ? run(node, batch) : publishOnce(node, batch, message))
+                .map(outcomes -> new Migrated(
+                        outcomes.stream().map(MigrationRoutes::view).toList()))
+                .onComplete(reply::send, reply::fail);
+    }
+
+    private static boolean isPublish(MigrationItem item) {
+        return item.kind().equals("publish");
+    }
+
+    private static void check(List<MigrationItem> items) {
+        if (items.isEmpty() || items.size() > MigrationApi.ITEMS_MAX) {
+            throw new ApiException("items must have 1 to " + MigrationApi.ITEMS_MAX + " elements");
+        }
+        if (IntStream.range(1, items.size())
+                .anyMatch(i -> items.get(i).number() <= items.get(i - 1).number())) {
+            throw new ApiException("the numbers of the items must increase");
+        }
+        if (items.size() > 1 && items.stream().anyMatch(MigrationRoutes::isPublish)) {
+            throw new ApiException("an item of the kind publish must be the only one of its request");
+        }
+    }
+
+    private Future<List<Outcome>> run(Node node, ImportBatch batch) {
+        Context own = vertx.getOrCreateContext();
+        Promise<List<Outcome>> done = Promise.promise();
+        node.importItems(batch, outcomes -> own.runOnContext(back -> done.complete(outcomes)));
+        return done.future();
+    }
+
+    /** Publishes a message unless its marker is stored, and then stores that. A failure in between repeats the message. */
+    private Future<List<Outcome>> publishOnce(Node node, ImportBatch marker, Publish message) {
+        return run(node, new ImportBatch(marker.importId(), marker.items(), true))
+                .compose(known -> {
+                    if (known.getFirst().status() != Status.IMPORTED) {
+                        return Future.succeededFuture(known);
+                    }
+                    Context own = vertx.getOrCreateContext();
+                    Promise<OperatorPublisher.Outcome> published = Promise.promise();
+                    OperatorPublisher.begin(
+                            node,
+                            broker.operatorLoop(),
+                            List.of(message),
+                            outcome -> own.runOnContext(back -> published.complete(outcome)));
+                    return published.future().compose(outcome -> {
+                        Outcome failure = failureOf(outcome);
+                        return failure == null ? run(node, marker) : Future.succeededFuture(List.of(failure));
+                    });
+                });
+    }
+
+    private static @Nullable Outcome failureOf(OperatorPublisher.Outcome outcome) {
+        OperatorPublisher.Result result = outcome.results().get(0);
+        if (result == null) {
+            return new Outcome(Status.RETRY, outcome.failure());
+        }
+        Status status = result.reason() == ReasonCode.QUOTA_EXCEEDED ? Status.RETRY : Status.INVALID;
+        return result.reason().isError()
+                ? new Outcome(
+                        status,
+                        ("it was rejected with " + result.reason().name().toLowerCase(Locale.ROOT) + " "
+                                        + result.detail())
+                                .strip())
+                : null;
+    }
+
+    private static MigrationOutcome view(Outcome outcome) {
+        return new MigrationOutcome(
+                outcome.status().name().toLowerCase(Locale.ROOT),
+                outcome.reason().isEmpty() ? null : outcome.reason());
+    }
+}
