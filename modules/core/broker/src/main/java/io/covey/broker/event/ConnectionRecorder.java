@@ -33,7 +33,6 @@ public final class ConnectionRecorder {
 
     /** A connection that can be recorded. */
     public interface Subject extends SessionHandle {
-        ClientName name();
 
         /** Returns the cluster time of the CONNECT. */
         long connectedAtMillis();

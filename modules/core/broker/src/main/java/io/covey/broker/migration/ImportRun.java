@@ -117,7 +117,7 @@ public final class ImportRun {
     private static Outcome outcomeOf(Result result) {
         return switch (result) {
             case Result.Imported imported ->
-                new Outcome(Status.valueOf(imported.outcome().name()), "");
+                new Outcome(Status.valueOf(imported.status().name()), "");
             case Result.QuotaExceeded exceeded -> new Outcome(Status.RETRY, describe(exceeded.quotaReason()));
             default -> new Outcome(Status.RETRY, "an earlier item of its partition was rejected");
         };

@@ -60,7 +60,7 @@ public final class ResultCodec {
             case FENCED -> out;
             case QUOTA_EXCEEDED -> writeQuotaExceeded(out, (Result.QuotaExceeded) result);
             case SESSION_OPENED -> writeOpened(out, (Result.SessionOpened) result);
-            case IMPORTED -> out.u8(((Result.Imported) result).outcome().ordinal());
+            case IMPORTED -> out.u8(((Result.Imported) result).status().ordinal());
             case SESSION_PREPARED -> writePrepared(out, (Result.SessionPrepared) result);
             case SESSION_CLOSED -> writeSessionClosed(out, (Result.SessionClosed) result);
             case SUBSCRIPTIONS_CHANGED -> writeSubscriptionsChanged(out, (Result.SubscriptionsChanged) result);
@@ -139,7 +139,7 @@ public final class ResultCodec {
             case FENCED -> EmptyResults.FENCED;
             case QUOTA_EXCEEDED -> new Result.QuotaExceeded(Objects.requireNonNull(QuotaReason.read(in)));
             case SESSION_OPENED -> readOpened(in, format);
-            case IMPORTED -> new Result.Imported(Result.Imported.Outcome.values()[in.u8()]);
+            case IMPORTED -> new Result.Imported(Result.Imported.Status.values()[in.u8()]);
             case SESSION_PREPARED -> new Result.SessionPrepared(in.bool(), in.bool());
             case SESSION_CLOSED -> new Result.SessionClosed(in.bool());
             case SUBSCRIPTIONS_CHANGED -> new Result.SubscriptionsChanged(ListCodec.read(in, ByteReader::bool));

@@ -309,9 +309,9 @@ public sealed interface Result {
     }
 
     /** The result of an {@link ImportStep}. */
-    record Imported(Outcome outcome) implements Result {
+    record Imported(Status status) implements Result {
         /** The ordinals are serialized. */
-        public enum Outcome {
+        public enum Status {
             IMPORTED,
             /** An earlier run has handled the item. */
             EARLIER,

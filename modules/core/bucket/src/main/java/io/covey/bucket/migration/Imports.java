@@ -63,7 +63,7 @@ public final class Imports {
     public Result apply(ImportStep step, long nowMillis) {
         Progress before = progress.getOrDefault(step.importId(), NONE);
         if (step.number() <= before.number) {
-            return new Imported(Imported.Outcome.EARLIER);
+            return new Imported(Imported.Status.EARLIER);
         }
         if (!step.dryRun() && step.previous() > before.number) {
             return EmptyResults.FENCED;
@@ -79,7 +79,7 @@ public final class Imports {
                 progress.pollFirstEntry();
             }
         }
-        return new Imported(conflicts ? Imported.Outcome.EXISTS : Imported.Outcome.IMPORTED);
+        return new Imported(conflicts ? Imported.Status.EXISTS : Imported.Status.IMPORTED);
     }
 
     private boolean conflicts(ImportStep step, Progress before, long nowMillis) {

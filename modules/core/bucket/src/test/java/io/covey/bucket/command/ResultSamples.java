@@ -133,7 +133,7 @@ final class ResultSamples extends Samples<Result> {
                 "last",
                 new Result.SessionDescribed(new Result.SessionDescription(
                         "c", 301, null, 302, 309, List.of(), queue, 308, false, "u", last)));
-        add(new Result.Imported(Result.Imported.Outcome.EXISTS));
+        add(new Result.Imported(Result.Imported.Status.EXISTS));
         add("ended", new Result.SessionList(1, List.of(Result.SessionSummary.ended("c", last))));
     }
 

@@ -80,8 +80,8 @@ class ImportsTest {
         bucket.open("c0", true, TestBucket.NEVER_EXPIRES);
 
         assertThat(bucket.<Result.Imported>run(new ImportStep(ID, 0, 2, false, items().get(1)))
-                        .outcome())
-                .isEqualTo(Result.Imported.Outcome.EXISTS);
+                        .status())
+                .isEqualTo(Result.Imported.Status.EXISTS);
         assertThat(bucket.describe("c0").queue().messages()).isZero();
     }
 }

@@ -362,9 +362,11 @@ class LastConnectionsTest {
         List<Bucket> copies = Stream.generate(() -> TestBucket.copy(original, bucket.limits))
                 .limit(4)
                 .toList();
-        long bytes = (usedHeap() - before) / copies.size();
-        Reference.reachabilityFence(copies);
-        return bytes;
+        try {
+            return (usedHeap() - before) / copies.size();
+        } finally {
+            Reference.reachabilityFence(copies);
+        }
     }
 
     private static long usedHeap() {

@@ -11,6 +11,7 @@ import io.covey.bucket.model.seen.LastConnection;
 import io.covey.management.query.ClusterTime;
 import io.covey.observability.DisconnectCauses;
 import io.covey.observability.MessageId;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /** Joins a session with its client's latest connection, from its bucket and from the nodes' histories. */
@@ -19,13 +20,14 @@ final class ClientViews {
 
     static ClientSummary summary(SessionSummary line, @Nullable LatestConnection inHistory, long clusterMillis) {
         LatestConnection latest = LatestConnection.of(line.clientId(), line.last(), inHistory);
+        Instant disconnectedAt = ClusterTime.toInstantOrNull(
+                LastConnection.disconnectedAtMillis(line.last(), line.disconnectedAtMillis()), clusterMillis);
         return new ClientSummary(
                 line.clientId(),
                 state(line.connected()),
                 contact(latest, clusterMillis),
-                ClusterTime.toInstantOrNull(
-                        LastConnection.disconnectedAtMillis(line.last(), line.disconnectedAtMillis()), clusterMillis),
-                lastSeen(line.last(), line.trait(), line.disconnectedAtMillis(), clusterMillis),
+                disconnectedAt,
+                lastSeen(line.last(), line.trait(), line.disconnectedAtMillis(), disconnectedAt),
                 SessionViews.expiry(line.expirySeconds()),
                 latest == null || latest.subscriptions() == null ? line.subscriptions() : latest.subscriptions(),
                 line.queueMessages(),
@@ -44,7 +46,7 @@ final class ClientViews {
                 state(session.connected()),
                 contact(LatestConnection.of(stored.clientId(), stored.last(), inHistory), clusterMillis),
                 session.disconnectedAt(),
-                lastSeen(stored.last(), trait, stored.disconnectedAtMillis(), clusterMillis),
+                lastSeen(stored.last(), trait, stored.disconnectedAtMillis(), session.disconnectedAt()),
                 session.expirySeconds(),
                 session.subscriptions().size(),
                 session.queue().messages(),
@@ -52,22 +54,30 @@ final class ClientViews {
                 session.drops().getOrDefault("queue_full", 0L));
     }
 
-    /** @param offlineSinceMillis when the session was created or went offline, or -1 */
+    /**
+     * Derives the times from that of the disconnect, because each conversion of a cluster time may differ by a millisecond.
+     *
+     * @param offlineSinceMillis when the session was created or went offline, or -1
+     */
     private static LastSeen lastSeen(
-            @Nullable LastConnection last, SessionSummary.Trait trait, long offlineSinceMillis, long clusterMillis) {
+            @Nullable LastConnection last,
+            SessionSummary.Trait trait,
+            long offlineSinceMillis,
+            @Nullable Instant disconnectedAt) {
+        if (disconnectedAt == null) {
+            return new LastSeen(null, null, null, null, null, null, null);
+        }
+        Instant epoch = disconnectedAt.minusMillis(LastConnection.disconnectedAtMillis(last, offlineSinceMillis));
         ConnectionEnd end = last == null ? null : last.end();
         boolean never = trait == SessionSummary.Trait.PREPARED && last == null;
         boolean ended = trait == SessionSummary.Trait.ENDED;
         String cause = end == null ? null : DisconnectCauses.of(end.reason());
         return new LastSeen(
-                never
-                        ? null
-                        : ClusterTime.toInstantOrNull(
-                                end == null ? offlineSinceMillis : end.seenAtMillis(), clusterMillis),
+                never ? null : epoch.plusMillis(end == null ? offlineSinceMillis : end.seenAtMillis()),
                 end == null ? null : emptyToNull(end.reason()),
                 cause,
                 cause == null ? null : MessageId.of(cause).id(),
-                ended ? null : ClusterTime.toInstantOrNull(offlineSinceMillis, clusterMillis),
+                ended ? null : epoch.plusMillis(offlineSinceMillis),
                 never ? Boolean.TRUE : null,
                 ended ? Boolean.TRUE : null);
     }

@@ -29,7 +29,7 @@ public final class SimulatedLastSeen implements SimulatedFeature {
     private final List<Device> devices = new ArrayList<>();
     private @Nullable Node serving;
 
-    private final class Device extends SimulatedClient {
+    private static final class Device extends SimulatedClient {
         private final boolean persistent = events.chance(0.5);
         private long visitsLeft = events.between(1, 6);
         private long acceptedAtMillis;
