@@ -630,10 +630,10 @@ public final class Node {
         shard.loop.submit(() -> shard.changes().prepareSessions(sessions, dryRun, done));
     }
 
-    /** Stores items of another broker; see {@code OperatorChanges.importItems}. Thread-safe. */
+    /** Stores items of another broker; see {@code ImportRun}. Thread-safe. */
     public void importItems(ImportBatch batch, Consumer<List<ImportBatch.Outcome>> done) {
         Shard shard = shards.get(operatorShard());
-        shard.loop.submit(() -> shard.changes().importItems(batch, done));
+        shard.loop.submit(() -> shard.importItems(batch, done));
     }
 
     /** Moves one session's queued messages to another session; see {@link QueueMove}. Thread-safe. */

@@ -28,6 +28,8 @@ import io.covey.broker.lane.Lanes;
 import io.covey.broker.link.Channels;
 import io.covey.broker.memory.ClientMemory;
 import io.covey.broker.memory.ShardMemory;
+import io.covey.broker.migration.ImportBatch;
+import io.covey.broker.migration.ImportRun;
 import io.covey.broker.operator.AdminPort;
 import io.covey.broker.operator.ClientSearch;
 import io.covey.broker.operator.ClientWaits;
@@ -437,6 +439,10 @@ final class Shard implements ShardLifecycle {
 
     TopicSearch topics() {
         return new TopicSearch(queries(), lanes, retainedReads);
+    }
+
+    void importItems(ImportBatch batch, Consumer<List<ImportBatch.Outcome>> done) {
+        new ImportRun(loop, status, lanes, limits.sessionSettings(), batch, done).begin();
     }
 
     OperatorChanges changes() {

@@ -11,7 +11,6 @@ import io.covey.bucket.command.DelayedCommand;
 import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.command.GroupCommand;
-import io.covey.bucket.command.ImportStep;
 import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.OutboxEffect;
@@ -308,7 +307,7 @@ public final class BucketState {
             case ACKNOWLEDGE -> queues.acknowledge((Command.Acknowledge) command, nowMillis);
             case OPEN_SESSION -> sessions.open((Command.OpenSession) command, nowMillis);
             case PREPARE_SESSION -> connections.prepare((Command.PrepareSession) command, nowMillis);
-            case IMPORT_ITEM -> imports.apply((ImportStep) command, nowMillis);
+            case IMPORT_ITEM -> imports.apply((MaintenanceCommand.ImportStep) command, nowMillis);
             case CLOSE_SESSION -> sessions.close((Command.CloseSession) command, nowMillis);
             case SUBSCRIBE -> connections.subscribe((Command.Subscribe) command, nowMillis);
             case UNSUBSCRIBE -> connections.unsubscribe((Command.Unsubscribe) command, nowMillis);

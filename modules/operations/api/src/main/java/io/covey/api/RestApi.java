@@ -2,6 +2,7 @@ package io.covey.api;
 
 import io.covey.api.DeadLettersApi.DeadLetterEndpoints;
 import io.covey.api.binding.Endpoint;
+import io.covey.api.migration.MigrationApi;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;

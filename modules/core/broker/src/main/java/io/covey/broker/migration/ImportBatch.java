@@ -1,6 +1,6 @@
 package io.covey.broker.migration;
 
-import io.covey.bucket.command.ImportItem;
+import io.covey.bucket.model.migration.ImportItem;
 import java.util.List;
 import java.util.UUID;
 

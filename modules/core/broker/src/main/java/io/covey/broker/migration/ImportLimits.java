@@ -3,7 +3,7 @@ package io.covey.broker.migration;
 import io.covey.broker.operator.PreparedSession;
 import io.covey.bucket.chunk.SpilledEntry;
 import io.covey.bucket.command.Command;
-import io.covey.bucket.command.ImportItem;
+import io.covey.bucket.model.migration.ImportItem;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.connection.settings.TextLength;
 import io.covey.protocol.Message;
@@ -90,7 +90,8 @@ record ImportLimits(SessionSettings settings, long nowMillis) {
                         session.subscriptions().stream()
                                 .map(each -> withOptions(session.clientId(), each))
                                 .toList(),
-                        session.flows(),
+                        session.fromSequence(),
+                        session.toSequence(),
                         capped(session));
             case ImportItem.Queue queue -> new ImportItem.Queue(queue.clientId(), capped(queue));
             case ImportItem.Retained retained ->

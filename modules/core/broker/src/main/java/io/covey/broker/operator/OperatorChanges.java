@@ -2,8 +2,6 @@ package io.covey.broker.operator;
 
 import io.covey.broker.delivery.MoveDelivery;
 import io.covey.broker.lane.Lanes;
-import io.covey.broker.migration.ImportBatch;
-import io.covey.broker.migration.ImportRun;
 import io.covey.broker.retained.RetainedReads;
 import io.covey.broker.runtime.ShardLimits;
 import io.covey.broker.runtime.ShardStatus;
@@ -63,11 +61,6 @@ public final class OperatorChanges {
     public void prepareSessions(
             List<PreparedSession> sessions, boolean dryRun, Consumer<List<PreparationOutcome>> done) {
         new SessionPreparation(loop, status, limits, lanes, tenants, sessions, dryRun, done).begin();
-    }
-
-    /** Stores items of another broker. Reports one outcome for each, in order. */
-    public void importItems(ImportBatch batch, Consumer<List<ImportBatch.Outcome>> done) {
-        new ImportRun(loop, status, lanes, limits.sessionSettings(), batch, done).begin();
     }
 
     /** Moves at most {@code max} of one session's queued messages to another session. */

@@ -512,9 +512,6 @@ public sealed interface Command {
     /** The extension point for {@link MaintenanceCommand}, which is declared in its own file. */
     non-sealed interface MaintenanceBase extends Command {}
 
-    /** The extension point for {@link ImportStep}, which is declared in its own file. */
-    non-sealed interface ImportBase extends Command {}
-
     /** The extension point for {@link SpaceCommand}, which is declared in its own file. */
     non-sealed interface SpaceBase extends Command {}
 

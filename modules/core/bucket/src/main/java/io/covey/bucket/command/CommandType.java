@@ -303,7 +303,7 @@ public enum CommandType {
             case READ_ADMIN_CHANGES -> MaintenanceCommand.ReadAdminChanges.read(in);
             case RANK -> MaintenanceCommand.Rank.read(in);
             case PREPARE_SESSION -> Command.PrepareSession.read(in);
-            case IMPORT_ITEM -> ImportStep.read(in);
+            case IMPORT_ITEM -> MaintenanceCommand.ImportStep.read(in);
             case RANK_SLICE -> MaintenanceCommand.RankSlice.read(in);
             case READ_TENANTS -> MaintenanceCommand.ReadTenants.read(in);
             case TRIM_TENANT -> MaintenanceCommand.TrimTenant.read(in);

@@ -4,6 +4,7 @@ import io.covey.bucket.chunk.QueuePart;
 import io.covey.bucket.chunk.SpilledEntry;
 import io.covey.bucket.model.DelayedKey;
 import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.migration.ImportItem;
 import io.covey.bucket.numbering.MessageFingerprint;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -14,6 +15,7 @@ import io.covey.routing.ShardAddress;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -336,6 +338,77 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
 
         static ContinueFlows read(ByteReader in) {
             return new ContinueFlows(in.string(), in.varLong(), in.varLong());
+        }
+    }
+
+    /**
+     * Stores an item from another broker, unless an earlier run of the import has. Existing sessions and retained messages
+     * never change. Returns {@link Result.Imported}, {@link Result.QuotaExceeded}, or {@link Result.Fenced} if the previous
+     * item was rejected.
+     *
+     * @param importId the same for all runs with the same items
+     * @param previous the number of the unconfirmed item that the sender has sent to this bucket before, or 0
+     * @param number the item's position in the import, from 1
+     * @param dryRun whether to report the result without a change, and without checking quotas
+     */
+    record ImportStep(UUID importId, long previous, long number, boolean dryRun, ImportItem item)
+            implements MaintenanceCommand {
+        public ImportStep {
+            if (item instanceof ImportItem.Session session) {
+                var _ = preparation(session); // a bucket must not throw
+            }
+        }
+
+        @Override
+        public CommandType type() {
+            return CommandType.IMPORT_ITEM;
+        }
+
+        @Override
+        public int formatMin() {
+            return dryRun ? ANY_FORMAT : FormatVersion.IMPORTS;
+        }
+
+        @Override
+        public boolean isQuery() {
+            return dryRun;
+        }
+
+        @Override
+        public long sizeBytes() {
+            long own = item instanceof ImportItem.Session session
+                    ? preparation(session).sizeBytes()
+                    : BYTES;
+            return own
+                    + item.entries().stream()
+                            .mapToLong(SpilledEntry::queueBytes)
+                            .sum();
+        }
+
+        @Override
+        public List<byte[]> addLargePayloads(List<byte[]> found) {
+            List<byte[]> all = found;
+            for (SpilledEntry entry : item.entries()) {
+                all = entry.message().addIfLarge(all);
+            }
+            return all;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.i64(importId.getMostSignificantBits()).i64(importId.getLeastSignificantBits());
+            ImportItem.write(item, out.varLong(previous).varLong(number).bool(dryRun));
+        }
+
+        static ImportStep read(ByteReader in) {
+            return new ImportStep(
+                    new UUID(in.i64(), in.i64()), in.varLong(), in.varLong(), in.bool(), ImportItem.read(in));
+        }
+
+        /** Returns the command that creates an item's session without its messages. */
+        public static PrepareSession preparation(ImportItem.Session session) {
+            return new PrepareSession(
+                    session.clientId(), session.expirySeconds(), session.user(), session.subscriptions());
         }
     }
 

@@ -308,7 +308,7 @@ public sealed interface Result {
         }
     }
 
-    /** The result of an {@link ImportStep}. */
+    /** The result of an {@link MaintenanceCommand.ImportStep}. */
     record Imported(Status status) implements Result {
         /** The ordinals are serialized. */
         public enum Status {

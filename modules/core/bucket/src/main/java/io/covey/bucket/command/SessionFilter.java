@@ -1,5 +1,7 @@
 package io.covey.bucket.command;
 
+import io.covey.bucket.model.seen.ConnectionFilter;
+import io.covey.bucket.model.seen.LastConnection;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
@@ -59,6 +61,16 @@ public record SessionFilter(
     /** Returns a copy of this filter with criteria for the last connection. */
     public SessionFilter with(ConnectionFilter criteria) {
         return new SessionFilter(clientIds, only, presence, queued, dropped, offlineMillisMin, criteria);
+    }
+
+    /** Returns whether a client meets the criteria for its last connection; see {@link ConnectionFilter#matches}. */
+    public boolean matchesConnection(@Nullable LastConnection last, long offlineSinceMillis, long nowMillis) {
+        return connection == null
+                || connection.matches(
+                        last,
+                        offlineSinceMillis,
+                        nowMillis,
+                        new SessionSelection(connection.user(), true, 0)::matchesClientId);
     }
 
     /** Returns whether clients whose sessions have ended can match. */

@@ -3,13 +3,13 @@ package io.covey.bucket.migration;
 import io.covey.bucket.chunk.SpilledEntry;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.EmptyResults;
-import io.covey.bucket.command.ImportItem;
-import io.covey.bucket.command.ImportStep;
+import io.covey.bucket.command.MaintenanceCommand.ImportStep;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.Result.Imported;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.model.migration.ImportItem;
 import io.covey.bucket.queue.MovedEntries;
 import io.covey.bucket.queue.QueuedMessage;
 import io.covey.bucket.retained.RetainedStore;
@@ -130,15 +130,13 @@ public final class Imports {
         if (exceeded != null) {
             return exceeded;
         }
-        if (sessionCommands.prepare(session.preparation(), nowMillis) instanceof Result.QuotaExceeded rejected) {
+        if (sessionCommands.prepare(ImportStep.preparation(session), nowMillis)
+                instanceof Result.QuotaExceeded rejected) {
             return rejected.quotaReason();
         }
         DurableState target = durable(session.clientId());
-        if (!session.flows().equals(Result.UnfinishedFlows.NONE)) {
-            MovedEntries.continueFlows(
-                    target.queue(),
-                    session.flows().fromSequence(),
-                    session.flows().toSequence());
+        if (session.toSequence() > 0) {
+            MovedEntries.continueFlows(target.queue(), session.fromSequence(), session.toSequence());
         }
         append(target, session.entries(), nowMillis);
         return null;

@@ -1,6 +1,5 @@
 package io.covey.bucket.query;
 
-import io.covey.bucket.command.ConnectionFilter;
 import io.covey.bucket.command.DelayedQuery;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.RankedQuery;
@@ -141,10 +140,10 @@ public final class SlicedSearch {
 
     /** Returns whether a session meets all criteria of a filter. */
     boolean matches(SessionFilter filter, SessionState session, long nowMillis) {
-        ConnectionFilter connection = filter.connection();
+
         return SessionMatcher.matches(filter, session, nowMillis)
-                && (connection == null
-                        || connection.matches(
+                && (filter.connection() == null
+                        || filter.matchesConnection(
                                 sessions.lastConnections().of(session), session.disconnectedAtMillis(), nowMillis));
     }
 
@@ -155,8 +154,7 @@ public final class SlicedSearch {
         boolean matches = (filter.offlineMillisMin() == 0
                         || nowMillis - summary.disconnectedAtMillis() >= filter.offlineMillisMin())
                 && new SessionSelection(filter.clientIds(), true, 0).matchesClientId(client.clientId())
-                && Objects.requireNonNull(filter.connection())
-                        .matches(client.last(), summary.disconnectedAtMillis(), nowMillis);
+                && filter.matchesConnection(client.last(), summary.disconnectedAtMillis(), nowMillis);
         return matches ? summary : null;
     }
 

@@ -303,7 +303,7 @@ public final class LastConnections {
         }
     }
 
-    /** A record on its way to another bucket, whose pool has other numbers. */
+    /** A record that moves to another bucket, whose pool has other numbers. */
     public record Moved(
             String clientId, LastConnection last, boolean outlivesSession, ConnectionStart.Retention retention) {}
 

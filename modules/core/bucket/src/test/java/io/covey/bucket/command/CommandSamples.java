@@ -13,7 +13,9 @@ import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.Will;
 import io.covey.bucket.model.event.ClientEvent;
+import io.covey.bucket.model.migration.ImportItem;
 import io.covey.bucket.model.seen.ConnectionEnd;
+import io.covey.bucket.model.seen.ConnectionFilter;
 import io.covey.bucket.model.seen.ConnectionOrigin;
 import io.covey.bucket.model.seen.ConnectionStart;
 import io.covey.protocol.Message;
@@ -78,12 +80,17 @@ final class CommandSamples extends Samples<Command> {
                 303,
                 "u",
                 List.of(new Subscription("f", QoS.AT_LEAST_ONCE, true, false, 0, 304)),
-                new Result.UnfinishedFlows(308, 309),
+                308,
+                309,
                 queued);
-        add(new ImportStep(new UUID(1, 2), 301, 302, false, session));
-        add("queue", new ImportStep(new UUID(1, 2), 301, 302, false, new ImportItem.Queue("c", queued)));
-        add("retained", new ImportStep(new UUID(1, 2), 301, 302, false, new ImportItem.Retained(imported)));
-        add("marker", new ImportStep(new UUID(1, 2), 301, 302, true, new ImportItem.Marker()));
+        add(new MaintenanceCommand.ImportStep(new UUID(1, 2), 301, 302, false, session));
+        add(
+                "queue",
+                new MaintenanceCommand.ImportStep(new UUID(1, 2), 301, 302, false, new ImportItem.Queue("c", queued)));
+        add(
+                "retained",
+                new MaintenanceCommand.ImportStep(new UUID(1, 2), 301, 302, false, new ImportItem.Retained(imported)));
+        add("marker", new MaintenanceCommand.ImportStep(new UUID(1, 2), 301, 302, true, new ImportItem.Marker()));
         add(new Command.CloseSession("c", 301, -1, true, 302));
         add("reason", new Command.CloseSession("c", 301, 302, false, -1, "r"));
         add(new Command.CompleteTakeover("c", 301));

@@ -6,9 +6,9 @@ import io.covey.bucket.TestBucket;
 import io.covey.bucket.batch.MemoryPressure;
 import io.covey.bucket.chunk.ChunkFormat;
 import io.covey.bucket.chunk.SpilledEntry;
-import io.covey.bucket.command.ImportItem;
-import io.covey.bucket.command.ImportStep;
+import io.covey.bucket.command.MaintenanceCommand.ImportStep;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.migration.ImportItem;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import java.util.ArrayList;
@@ -43,7 +43,8 @@ class ImportsTest {
                                         TestBucket.NEVER_EXPIRES,
                                         "",
                                         List.of(TestBucket.subscription("t", QoS.AT_LEAST_ONCE)),
-                                        Result.UnfinishedFlows.NONE,
+                                        0,
+                                        0,
                                         entries));
             }
         }

@@ -1,11 +1,11 @@
 package io.covey.cli.mosquittodb;
 
-import io.covey.api.MigrationApi;
-import io.covey.api.MigrationApi.MigratedSession;
-import io.covey.api.MigrationApi.MigrationBatch;
-import io.covey.api.MigrationApi.MigrationItem;
-import io.covey.api.MigrationApi.MigrationOutcome;
-import io.covey.api.MigrationApi.MigrationRequest;
+import io.covey.api.migration.MigrationApi;
+import io.covey.api.migration.MigrationApi.MigratedSession;
+import io.covey.api.migration.MigrationApi.MigrationBatch;
+import io.covey.api.migration.MigrationApi.MigrationItem;
+import io.covey.api.migration.MigrationApi.MigrationOutcome;
+import io.covey.api.migration.MigrationApi.MigrationRequest;
 import io.covey.cli.rest.ManagementClient;
 import io.covey.cli.terminal.Table;
 import io.covey.cli.terminal.Terminal;

@@ -1,9 +1,9 @@
 package io.covey.cli.mosquittodb;
 
-import io.covey.api.MigrationApi.MigratedMessage;
-import io.covey.api.MigrationApi.MigratedSession;
-import io.covey.api.MigrationApi.MigratedSubscription;
-import io.covey.api.MigrationApi.MigrationItem;
+import io.covey.api.migration.MigrationApi.MigratedMessage;
+import io.covey.api.migration.MigrationApi.MigratedSession;
+import io.covey.api.migration.MigrationApi.MigratedSubscription;
+import io.covey.api.migration.MigrationApi.MigrationItem;
 import io.covey.protocol.topic.TopicFilters;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -27,7 +27,7 @@ import io.covey.api.MessagesApi;
 import io.covey.api.SessionsApi.QueueStatus;
 import io.covey.api.SessionsApi.SubscriptionView;
 import io.covey.api.confirm.Effect;
-import io.covey.bucket.model.SessionKind;
+import io.covey.cli.export.ClientExport;
 import io.covey.cli.rest.ApiResponse;
 import io.covey.cli.rest.ConfirmOptions;
 import io.covey.cli.rest.ConfirmOptions.Outcome;
@@ -151,7 +151,7 @@ public final class ClientCommands {
                     client().send(ClientsApi.LIST, new ClientQuery(selector, limit, after, null, false));
             Table<ClientSummary> table = new Table<>(response.value().clients())
                     .column("CLIENT ID", ClientSummary::clientId)
-                    .column("STATE", ClientCommands::stateOf)
+                    .column("STATE", ClientExport::stateOf)
                     .column("USER", row -> row.contact().user())
                     .column("ADDRESS", row -> row.contact().address())
                     .column("PROTOCOL", row -> row.contact().protocol())
@@ -272,7 +272,7 @@ public final class ClientCommands {
             String otherwise = contact.contactKnown() || seen.neverConnected() != null
                     ? "-"
                     : "unknown: no node has a record of it";
-            printField("state", stateOf(client));
+            printField("state", ClientExport.stateOf(client));
             printField("user", Objects.toString(contact.user(), otherwise));
             printField("owner", Objects.toString(boundTo, "-"));
             showCertificate(Objects.requireNonNullElse(contact.attributes(), Map.of()));
@@ -534,17 +534,5 @@ public final class ClientCommands {
             case "end" -> "deleted the session of " + clientId;
             default -> clientId + " is disconnected";
         };
-    }
-
-    /** The session of a bridge is open even while the bridge cannot reach its remote broker. */
-    static String stateOf(ClientSummary client) {
-        if (client.lastSeen().neverConnected() != null) {
-            return "never connected";
-        }
-        if (client.lastSeen().sessionEnded() != null) {
-            return "offline, no session";
-        }
-        boolean bridge = SessionKind.of(client.clientId()) == SessionKind.BRIDGE;
-        return bridge && client.state().equals("connected") ? "bridge" : OperatorCommand.clientState(client.state());
     }
 }

@@ -1,14 +1,14 @@
 package io.covey.management.migration;
 
-import io.covey.api.MigrationApi.MigratedMessage;
-import io.covey.api.MigrationApi.MigratedSession;
-import io.covey.api.MigrationApi.MigratedSubscription;
-import io.covey.api.MigrationApi.MigrationItem;
+import io.covey.api.migration.MigrationApi.MigratedMessage;
+import io.covey.api.migration.MigrationApi.MigratedSession;
+import io.covey.api.migration.MigrationApi.MigratedSubscription;
+import io.covey.api.migration.MigrationApi.MigrationItem;
 import io.covey.bucket.chunk.ChunkFormat;
 import io.covey.bucket.chunk.SpilledEntry;
 import io.covey.bucket.command.Command;
-import io.covey.bucket.command.ImportItem;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.migration.ImportItem;
 import io.covey.management.http.ApiException;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
@@ -81,6 +81,7 @@ record MigrationItems(long nowMillis, UnaryOperator<String> owners) {
         }
         String user = Objects.requireNonNullElse(session.user(), Command.OpenSession.ANONYMOUS);
         require(isMqtt(user), "user must be a valid User Name");
+        Result.UnfinishedFlows flows = flows(session);
         return new ImportItem.Session(
                 clientId(item),
                 session.expirySeconds(),
@@ -88,7 +89,8 @@ record MigrationItems(long nowMillis, UnaryOperator<String> owners) {
                 session.subscriptions().stream()
                         .map(MigrationItems::subscription)
                         .toList(),
-                flows(session),
+                flows.fromSequence(),
+                flows.toSequence(),
                 entries(item));
     }
 

@@ -1,10 +1,10 @@
 package io.covey.management.migration;
 
-import io.covey.api.MigrationApi;
-import io.covey.api.MigrationApi.Migrated;
-import io.covey.api.MigrationApi.MigrationItem;
-import io.covey.api.MigrationApi.MigrationOutcome;
-import io.covey.api.MigrationApi.MigrationRequest;
+import io.covey.api.migration.MigrationApi;
+import io.covey.api.migration.MigrationApi.Migrated;
+import io.covey.api.migration.MigrationApi.MigrationItem;
+import io.covey.api.migration.MigrationApi.MigrationOutcome;
+import io.covey.api.migration.MigrationApi.MigrationRequest;
 import io.covey.broker.Node;
 import io.covey.broker.migration.ImportBatch;
 import io.covey.broker.migration.ImportBatch.Outcome;

@@ -1,11 +1,11 @@
 package io.covey.management.query;
 
 import io.covey.broker.Node;
-import io.covey.bucket.command.ConnectionFilter;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionFilter;
 import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.seen.ConnectionFilter;
 import io.covey.management.http.ApiException;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

@@ -2,7 +2,7 @@ package io.covey.cli.mosquittodb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.covey.api.MigrationApi.MigrationItem;
+import io.covey.api.migration.MigrationApi.MigrationItem;
 import io.covey.it.migration.MosquittoFiles;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.testkit.Fuzz;

@@ -1,11 +1,11 @@
 package io.covey.testkit.client;
 
 import io.covey.broker.Node;
-import io.covey.bucket.command.ConnectionFilter;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionFilter;
 import io.covey.bucket.model.seen.ConnectionEnd;
+import io.covey.bucket.model.seen.ConnectionFilter;
 import io.covey.bucket.model.seen.LastConnection;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.ControlPacket;

@@ -1531,6 +1531,7 @@ const messages = {
   'audit.deleteSessions': '删除多个会话。',
   'audit.putSessionsClientid': '创建 {subject} 的会话。',
   'audit.postSessionsImport': '导入会话。',
+  'audit.postMigration': '导入另一个 Broker 的数据。',
   'audit.deleteSessionsClientid': '删除 {subject} 的会话。',
   'audit.postSinksNamePause': '暂停数据集成 {subject}。',
   'audit.postSinksNameResume': '恢复数据集成 {subject}。',

@@ -1532,6 +1532,7 @@ const messages = {
   'audit.deleteSessions': 'Deletes sessions.',
   'audit.putSessionsClientid': 'Creates the session of {subject}.',
   'audit.postSessionsImport': 'Imports sessions.',
+  'audit.postMigration': 'Imports data of another broker.',
   'audit.deleteSessionsClientid': 'Deletes the session of {subject}.',
   'audit.postSinksNamePause': 'Pauses the sink {subject}.',
   'audit.postSinksNameResume': 'Resumes the sink {subject}.',

@@ -1,4 +1,4 @@
-package io.covey.cli.terminal;
+package io.covey.cli.export;
 
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;

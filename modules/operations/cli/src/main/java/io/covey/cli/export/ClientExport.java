@@ -1,4 +1,4 @@
-package io.covey.cli.operator;
+package io.covey.cli.export;
 
 import io.covey.access.CertificateAttributes;
 import io.covey.api.ClientsApi;
@@ -7,8 +7,8 @@ import io.covey.api.ClientsApi.ClientQuery;
 import io.covey.api.ClientsApi.ClientSelector;
 import io.covey.api.ClientsApi.ClientSummary;
 import io.covey.api.Missing;
+import io.covey.bucket.model.SessionKind;
 import io.covey.cli.rest.ManagementClient;
-import io.covey.cli.terminal.Csv;
 import io.covey.cli.terminal.Table;
 import io.covey.cli.terminal.Terminal;
 import io.covey.config.ConfigurationException;
@@ -19,14 +19,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Prints all clients that match a filter as CSV, one page at a time. */
-final class ClientExport {
+public final class ClientExport {
     private static final int PAGE = 1_000;
 
     private record Column(String name, Table.Cell<ClientSummary> cell) {}
 
     private static final List<Column> COLUMNS = List.of(
             new Column("clientId", ClientSummary::clientId),
-            new Column("state", ClientCommands::stateOf),
+            new Column("state", ClientExport::stateOf),
             new Column("lastSeenAt", row -> row.lastSeen().lastSeenAt()),
             new Column("connectedAt", row -> row.contact().connectedAt()),
             new Column("disconnectedAt", ClientSummary::disconnectedAt),
@@ -45,13 +45,14 @@ final class ClientExport {
 
     private ClientExport() {}
 
-    static @Nullable String attribute(ClientSummary client, String name) {
+    /** Returns an attribute of a client, or null. */
+    public static @Nullable String attribute(ClientSummary client, String name) {
         Map<String, String> attributes = client.contact().attributes();
         return attributes == null ? null : attributes.get(name);
     }
 
     /** Prints the clients after a cursor, and returns what the pages lacked. */
-    static Missing print(ManagementClient node, ClientSelector selector, @Nullable String after)
+    public static Missing print(ManagementClient node, ClientSelector selector, @Nullable String after)
             throws InterruptedException {
         String text = Csv.BYTE_ORDER_MARK + Csv.line(COLUMNS.stream().map(Column::name));
         Missing missing = Missing.NONE;
@@ -75,5 +76,19 @@ final class ClientExport {
         return Csv.line(COLUMNS.stream()
                 .map(column -> column.cell.of(client))
                 .map(value -> value instanceof String text ? Terminal.printable(text) : value));
+    }
+
+    /** Describes the state of a client. The session of a bridge is open even while the bridge cannot reach its remote broker. */
+    public static String stateOf(ClientSummary client) {
+        if (client.lastSeen().neverConnected() != null) {
+            return "never connected";
+        }
+        if (client.lastSeen().sessionEnded() != null) {
+            return "offline, no session";
+        }
+        boolean bridge = SessionKind.of(client.clientId()) == SessionKind.BRIDGE;
+        return bridge && client.state().equals("connected")
+                ? "bridge"
+                : client.state().equals("away") ? "offline" : client.state();
     }
 }

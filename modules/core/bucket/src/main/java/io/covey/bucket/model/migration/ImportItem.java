@@ -1,4 +1,4 @@
-package io.covey.bucket.command;
+package io.covey.bucket.model.migration;
 
 import io.covey.bucket.chunk.SpilledEntry;
 import io.covey.bucket.model.UnknownFormatException;
@@ -9,7 +9,7 @@ import io.covey.protocol.Message;
 import io.covey.routing.Subscription;
 import java.util.List;
 
-/** A piece of another broker's data, which one {@link ImportStep} stores atomically. The tags are serialized. */
+/** A piece of another broker's data, which one {@code ImportStep} stores atomically. The tags are serialized. */
 public sealed interface ImportItem {
     /** Returns the item's messages. */
     List<SpilledEntry> entries();
@@ -17,21 +17,18 @@ public sealed interface ImportItem {
     /**
      * A session with the first messages of its queue.
      *
-     * @param flows the sequences whose Packet Identifiers the other broker has left unfinished
+     * @param fromSequence the first sequence whose Packet Identifier the other broker has left unfinished
+     * @param toSequence the end of those sequences, or 0 if there are none
      */
     record Session(
             String clientId,
             long expirySeconds,
             String user,
             List<Subscription> subscriptions,
-            Result.UnfinishedFlows flows,
+            long fromSequence,
+            long toSequence,
             List<SpilledEntry> entries)
-            implements ImportItem {
-        /** @throws IllegalArgumentException if the client id, the expiry or a subscription is invalid */
-        public Command.PrepareSession preparation() {
-            return new Command.PrepareSession(clientId, expirySeconds, user, subscriptions);
-        }
-    }
+            implements ImportItem {}
 
     /** Further messages for the session of the preceding item. */
     record Queue(String clientId, List<SpilledEntry> entries) implements ImportItem {}
@@ -60,7 +57,7 @@ public sealed interface ImportItem {
                         .varLong(session.expirySeconds)
                         .string(session.user);
                 ListCodec.write(session.subscriptions, (to, each) -> each.write(to), out);
-                writeEntries(session, out.varLong(session.flows.fromSequence()).varLong(session.flows.toSequence()));
+                writeEntries(session, out.varLong(session.fromSequence).varLong(session.toSequence));
             }
             case Queue queue -> writeEntries(queue, out.u8(2).string(queue.clientId));
             case Retained retained -> retained.message.write(out.u8(3));
@@ -81,7 +78,8 @@ public sealed interface ImportItem {
                         in.varLong(),
                         in.string(),
                         ListCodec.read(in, Subscription::read),
-                        new Result.UnfinishedFlows(in.varLong(), in.varLong()),
+                        in.varLong(),
+                        in.varLong(),
                         ListCodec.read(in, SpilledEntry::read));
             case 2 -> new Queue(in.string(), ListCodec.read(in, SpilledEntry::read));
             case 3 -> new Retained(Message.read(in));

@@ -1,10 +1,8 @@
-package io.covey.bucket.command;
+package io.covey.bucket.model.seen;
 
-import io.covey.bucket.model.seen.ConnectionEnd;
-import io.covey.bucket.model.seen.ConnectionOrigin;
-import io.covey.bucket.model.seen.LastConnection;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,14 +35,16 @@ public record ConnectionFilter(
      *
      * @param last null if no connection is recorded
      * @param offlineSinceMillis when its session was created or went offline, or -1 if the client is connected
+     * @param isUser tests a name against {@link #user}
      */
-    public boolean matches(@Nullable LastConnection last, long offlineSinceMillis, long nowMillis) {
+    public boolean matches(
+            @Nullable LastConnection last, long offlineSinceMillis, long nowMillis, Predicate<String> isUser) {
         ConnectionEnd end = last == null ? null : last.end();
         long seenAtMillis = end == null ? offlineSinceMillis : end.seenAtMillis();
         if (silentMillisMin != ANY && (seenAtMillis < 0 || nowMillis - seenAtMillis < silentMillisMin)) {
             return false;
         }
-        return isAnyOrigin() || (last != null && matches(last.origin()));
+        return isAnyOrigin() || (last != null && matches(last.origin(), isUser));
     }
 
     private boolean isAnyOrigin() {
@@ -55,22 +55,22 @@ public record ConnectionFilter(
                 && expiresEpochSeconds == ANY;
     }
 
-    private boolean matches(ConnectionOrigin origin) {
+    private boolean matches(ConnectionOrigin origin, Predicate<String> isUser) {
         ConnectionOrigin.Certificate certificate = origin.certificate();
         return origin.address().startsWith(address)
                 && (listener.isEmpty() || listener.equals(origin.listener()))
                 && (protocolLevel == 0 || protocolLevel == origin.protocolLevel())
                 && (expiresEpochSeconds == ANY
                         || (certificate != null && certificate.expiresEpochSeconds() <= expiresEpochSeconds))
-                && (origin.user().contains("\\") || new SessionSelection(user, true, 0).matchesClientId(origin.user()));
+                && (origin.user().contains("\\") || isUser.test(origin.user()));
     }
 
-    void write(ByteWriter out) {
+    public void write(ByteWriter out) {
         out.string(user).string(address).string(listener).u8(protocolLevel);
         out.i64(expiresEpochSeconds).i64(silentMillisMin).bool(withoutSession);
     }
 
-    static ConnectionFilter read(ByteReader in) {
+    public static ConnectionFilter read(ByteReader in) {
         return new ConnectionFilter(in.string(), in.string(), in.string(), in.u8(), in.i64(), in.i64(), in.bool());
     }
 }

@@ -1,4 +1,4 @@
-package io.covey.api;
+package io.covey.api.migration;
 
 import io.covey.api.binding.Body;
 import io.covey.api.binding.Default;

@@ -1,4 +1,4 @@
-package io.covey.cli.terminal;
+package io.covey.cli.export;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
