@@ -99,7 +99,7 @@ final class FleetFeatures {
             "export",
             "dashboard",
             "clients",
-            "clients --silent 0s --csv",
+            "clients meter-77* --silent 0s --csv",
             "client meter-7",
             "sessions",
             "explain meter-7",
