@@ -5,6 +5,7 @@ import io.covey.broker.declared.DeclaredGroups;
 import io.covey.broker.delayed.DelayedPort;
 import io.covey.broker.link.ShardMessage;
 import io.covey.broker.memory.NodeAccount;
+import io.covey.broker.migration.ImportBatch;
 import io.covey.broker.operator.AdminPort;
 import io.covey.broker.operator.ClientWaits;
 import io.covey.broker.operator.ConnectionShedding;
@@ -525,6 +526,11 @@ public final class Node {
         shard.loop.submit(() -> shard.sessionLookup.ask(clientId, answer));
     }
 
+    /** Returns whether buckets record the last connection of each client. Thread-safe. */
+    public boolean recordsConnections() {
+        return shards.get(0).recorder.isRecording();
+    }
+
     /** Lists the first {@code max} sessions of the cluster in this order. Thread-safe. */
     public void listSessions(
             SessionSelection selection,
@@ -628,6 +634,12 @@ public final class Node {
             List<PreparedSession> sessions, boolean dryRun, Consumer<List<PreparationOutcome>> done) {
         Shard shard = shards.get(operatorShard());
         shard.loop.submit(() -> shard.changes().prepareSessions(sessions, dryRun, done));
+    }
+
+    /** Stores items of another broker; see {@code ImportRun}. Thread-safe. */
+    public void importItems(ImportBatch batch, Consumer<List<ImportBatch.Outcome>> done) {
+        Shard shard = shards.get(operatorShard());
+        shard.loop.submit(() -> shard.importItems(batch, done));
     }
 
     /** Moves one session's queued messages to another session; see {@link QueueMove}. Thread-safe. */

@@ -20,6 +20,7 @@ import io.covey.broker.delivery.Reconciler;
 import io.covey.broker.delivery.SlowConsumerThrottle;
 import io.covey.broker.delivery.SlowConsumers;
 import io.covey.broker.delivery.SystemTopics;
+import io.covey.broker.event.ConnectionRecorder;
 import io.covey.broker.event.EventInterest;
 import io.covey.broker.event.EventPublisher;
 import io.covey.broker.event.EventReports;
@@ -27,6 +28,8 @@ import io.covey.broker.lane.Lanes;
 import io.covey.broker.link.Channels;
 import io.covey.broker.memory.ClientMemory;
 import io.covey.broker.memory.ShardMemory;
+import io.covey.broker.migration.ImportBatch;
+import io.covey.broker.migration.ImportRun;
 import io.covey.broker.operator.AdminPort;
 import io.covey.broker.operator.ClientSearch;
 import io.covey.broker.operator.ClientWaits;
@@ -132,6 +135,7 @@ final class Shard implements ShardLifecycle {
     final SystemTopics systemTopics;
     final QueueLoads loads;
     final EventReports eventReports;
+    final ConnectionRecorder recorder;
     final LocalClients localClients;
     final SessionLookup sessionLookup;
     final ScatterGather scatterGather;
@@ -278,6 +282,13 @@ final class Shard implements ShardLifecycle {
         this.admission = new Admission(state, limits, tenantAdmission, events, drops, tracing, features);
 
         this.eventReports = new EventReports(loop, status, drops, eventInterest, lanes, registry, local);
+        this.recorder = new ConnectionRecorder(
+                loop,
+                status,
+                eventInterest,
+                lanes,
+                registry,
+                settings.maintenance().lastSeen());
         WillPublisher wills = new WillPublisher(this::hasEarlierConnection);
         this.willQueues = new WillQueues(self, publishing, admission, lanes, registry, wills);
         this.pipelines = new PublishPipeline.Context(clock, wheel, status, limits, lanes, admission, path, willQueues);
@@ -435,6 +446,10 @@ final class Shard implements ShardLifecycle {
         return new TopicSearch(queries(), lanes, retainedReads);
     }
 
+    void importItems(ImportBatch batch, Consumer<List<ImportBatch.Outcome>> done) {
+        new ImportRun(loop, status, lanes, limits.sessionSettings(), batch, done).begin();
+    }
+
     OperatorChanges changes() {
         return new OperatorChanges(loop, status, limits, lanes, retainedReads, moves, clients(), tenants);
     }
@@ -563,6 +578,11 @@ final class Shard implements ShardLifecycle {
                     authenticator,
                     output,
                     protocol);
+        }
+
+        @Override
+        public ConnectionRecorder recorder() {
+            return recorder;
         }
 
         @Override

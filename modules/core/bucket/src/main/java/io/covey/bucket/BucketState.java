@@ -34,6 +34,7 @@ import io.covey.bucket.group.SharedMessageTransfer;
 import io.covey.bucket.legacy.Format14Eviction;
 import io.covey.bucket.legacy.Format8Groups;
 import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.migration.Imports;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.move.QueueMoves;
@@ -107,6 +108,7 @@ public final class BucketState {
     private final SessionMaintenance maintenance;
     private final OperatorQueries queries;
     private final QueueMoves moves;
+    private final Imports imports;
     private final RankedSearch ranked;
     private final SlicedSearch sliced;
     private final QueueSpiller spiller;
@@ -151,6 +153,7 @@ public final class BucketState {
         probe = new QueueProbe(memoryAccount, index, sessions, groups);
         maintenance = new SessionMaintenance(memoryAccount, sessions, eviction);
         queries = new OperatorQueries(sessions);
+        imports = new Imports(memoryAccount, sessions, connections, retained);
         moves = new QueueMoves(memoryAccount, spillIndex, sessions, outbox, appendOrigins);
         delayed = new DelayedStore(memoryAccount, outbox, appendOrigins, retained::checkDelayed);
         sliced = new SlicedSearch(sessions, maintenance, retained, delayed);
@@ -191,6 +194,7 @@ public final class BucketState {
     void skipNumbers(long nowMillis) {
         outbox.skipNumbersTo(TimeScale.PUBLISH.numberAt(nowMillis));
         if (timeMillis > 0) {
+            sessions.lastConnections().resumed(sessions.connections().nodes(), timeMillis, nowMillis);
             sessions.skipEpochsTo(sessions.lastEpoch() + nowMillis - timeMillis);
         }
     }
@@ -307,6 +311,7 @@ public final class BucketState {
             case ACKNOWLEDGE -> queues.acknowledge((Command.Acknowledge) command, nowMillis);
             case OPEN_SESSION -> sessions.open((Command.OpenSession) command, nowMillis);
             case PREPARE_SESSION -> connections.prepare((Command.PrepareSession) command, nowMillis);
+            case IMPORT_ITEM -> imports.apply((MaintenanceCommand.ImportStep) command, nowMillis);
             case CLOSE_SESSION -> sessions.close((Command.CloseSession) command, nowMillis);
             case SUBSCRIBE -> connections.subscribe((Command.Subscribe) command, nowMillis);
             case UNSUBSCRIBE -> connections.unsubscribe((Command.Unsubscribe) command, nowMillis);
@@ -344,6 +349,7 @@ public final class BucketState {
                 retained.admin()
                         .read(((MaintenanceCommand.ReadAdminChanges) command).afterVersion(), retained.version());
             case RECORD_EVENTS -> events.start((EventCommand.RecordEvents) command, nowMillis);
+            case RECORD_CONNECTION -> connections.recordConnection((EventCommand.RecordConnection) command);
             case IDENTIFY_CLIENT -> connections.identify((EventCommand.IdentifyClient) command);
             case REPORT_OUTCOME -> reportOutcome((EventCommand.ReportOutcome) command, nowMillis);
             case RELEASE_UNACKNOWLEDGED -> queues.release((EventCommand.ReleaseUnacknowledged) command, nowMillis);
@@ -476,6 +482,7 @@ public final class BucketState {
         groups.tick(nowMillis);
         delayed.requestRelease();
         retained.dropExpired(nowMillis, TICK_RECORDS_MAX);
+        sessions.lastConnections().expire(nowMillis, TICK_RECORDS_MAX);
         appendOrigins.drop(nowMillis, TICK_RECORDS_MAX);
         retainOrigins.drop(nowMillis, TICK_RECORDS_MAX);
         checkPublishers(nowMillis);
@@ -565,7 +572,8 @@ public final class BucketState {
                         memoryAccount.droppedByExpiry(),
                         outbox.dropped(),
                         memoryAccount.refused(),
-                        appendOrigins.evicted() + retainOrigins.evicted()),
+                        appendOrigins.evicted() + retainOrigins.evicted(),
+                        sessions.lastConnections().evicted()),
                 outbox.entries().size(),
                 memoryAccount.bytes() - savedBytes(),
                 delayed.messages().size(),
@@ -618,6 +626,10 @@ public final class BucketState {
 
     Recalls recalls() {
         return recalls;
+    }
+
+    Imports imports() {
+        return imports;
     }
 
     EventLog eventLog() {

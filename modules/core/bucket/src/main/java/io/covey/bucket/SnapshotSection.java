@@ -103,6 +103,41 @@ enum SnapshotSection {
         void read(BucketState state, ByteReader in) {
             state.recalls().read(in);
         }
+    },
+
+    /** What the records of clients' last connections share, and the records of clients without a session. */
+    LAST_CONNECTIONS {
+        @Override
+        boolean isPresent(BucketState state) {
+            return !state.sessions().lastConnections().isEmpty();
+        }
+
+        @Override
+        void write(BucketState state, ByteWriter out) {
+            state.sessions().lastConnections().write(out);
+        }
+
+        @Override
+        void read(BucketState state, ByteReader in) {
+            state.sessions().lastConnections().read(in);
+        }
+    },
+    /** How far the imports from other brokers have come. */
+    IMPORTS {
+        @Override
+        boolean isPresent(BucketState state) {
+            return !state.imports().isEmpty();
+        }
+
+        @Override
+        void write(BucketState state, ByteWriter out) {
+            state.imports().write(out);
+        }
+
+        @Override
+        void read(BucketState state, ByteReader in) {
+            state.imports().read(in);
+        }
     };
 
     private static final int END = 0;

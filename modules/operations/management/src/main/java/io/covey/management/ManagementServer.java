@@ -11,6 +11,7 @@ import io.covey.api.binding.ApiJson;
 import io.covey.api.binding.InvalidRequestException;
 import io.covey.api.health.HealthStatus;
 import io.covey.api.health.HealthStatus.HealthCondition;
+import io.covey.api.migration.MigrationApi;
 import io.covey.control.EventLoop;
 import io.covey.management.access.AccessGuard;
 import io.covey.management.access.ManagementAccess;
@@ -92,6 +93,8 @@ public final class ManagementServer {
             new BodyCost(UserRoutes.IMPORT_BYTES_MAX, 900, 256),
             SessionsApi.IMPORT.path(),
             new BodyCost(UserRoutes.IMPORT_BYTES_MAX, 320, 128),
+            MigrationApi.IMPORT.path(),
+            new BodyCost(UserRoutes.IMPORT_BYTES_MAX, 0, 0),
             ExportApi.IMPORT.path(),
             new BodyCost(OverrideRoutes.IMPORT_BYTES_MAX, 900, 256),
             MessagesApi.PUBLISH.path(),

@@ -10,6 +10,7 @@ import io.covey.bucket.model.GroupLayout;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.recall.RecallCounts;
+import io.covey.bucket.model.seen.LastConnection;
 import io.covey.bucket.share.QueueSize;
 import io.covey.bucket.tenant.SharedBacklog;
 import io.covey.bucket.tenant.TenantUsage;
@@ -40,6 +41,7 @@ public final class ResultCodec {
     private static final int WITH_USER = 8;
     private static final int WITHHOLDS = 16;
     private static final int WITH_CURSORS = 32;
+    private static final int WITH_LAST_CONNECTION = 64;
 
     private ResultCodec() {}
 
@@ -59,6 +61,7 @@ public final class ResultCodec {
             case FENCED -> out;
             case QUOTA_EXCEEDED -> writeQuotaExceeded(out, (Result.QuotaExceeded) result);
             case SESSION_OPENED -> writeOpened(out, (Result.SessionOpened) result);
+            case IMPORTED -> out.u8(((Result.Imported) result).status().ordinal());
             case SESSION_PREPARED -> writePrepared(out, (Result.SessionPrepared) result);
             case SESSION_CLOSED -> writeSessionClosed(out, (Result.SessionClosed) result);
             case SUBSCRIPTIONS_CHANGED -> writeSubscriptionsChanged(out, (Result.SubscriptionsChanged) result);
@@ -139,6 +142,7 @@ public final class ResultCodec {
             case FENCED -> EmptyResults.FENCED;
             case QUOTA_EXCEEDED -> new Result.QuotaExceeded(Objects.requireNonNull(QuotaReason.read(in)));
             case SESSION_OPENED -> readOpened(in, format);
+            case IMPORTED -> new Result.Imported(Result.Imported.Status.values()[in.u8()]);
             case SESSION_PREPARED -> new Result.SessionPrepared(in.bool(), in.bool());
             case SESSION_CLOSED -> new Result.SessionClosed(in.bool());
             case SUBSCRIPTIONS_CHANGED -> new Result.SubscriptionsChanged(ListCodec.read(in, ByteReader::bool));
@@ -624,7 +628,8 @@ public final class ResultCodec {
                         : SESSION_PRESENT
                                 | (session.prepared() ? PREPARED : 0)
                                 | (session.queue().withheld() == 0 ? 0 : WITHHOLDS)
-                                | (session.user() == null ? 0 : WITH_USER));
+                                | (session.user() == null ? 0 : WITH_USER)
+                                | (session.last() == null ? 0 : WITH_LAST_CONNECTION));
         if (session == null) {
             return out;
         }
@@ -643,7 +648,10 @@ public final class ResultCodec {
             out.varInt(queue.withheld());
         }
         out.varInt(session.receivedUnreleased());
-        return session.user() == null ? out : out.string(session.user());
+        if (session.user() != null) {
+            out.string(session.user());
+        }
+        return session.last() == null ? out : session.last().write(out);
     }
 
     private static Result readDescribed(ByteReader in) {
@@ -668,7 +676,8 @@ public final class ResultCodec {
                         (flags & WITHHOLDS) == 0 ? 0 : in.varInt()),
                 in.varInt(),
                 (flags & PREPARED) != 0,
-                (flags & WITH_USER) == 0 ? null : in.string()));
+                (flags & WITH_USER) == 0 ? null : in.string(),
+                (flags & WITH_LAST_CONNECTION) == 0 ? null : LastConnection.read(in)));
     }
 
     private static ByteWriter writeQos2Received(ByteWriter out, Result.Qos2Received received) {

@@ -16,7 +16,12 @@ import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.Will;
 import io.covey.bucket.model.event.ClientEvent;
+import io.covey.bucket.model.migration.ImportItem;
 import io.covey.bucket.model.recall.RecallSelector;
+import io.covey.bucket.model.seen.ConnectionEnd;
+import io.covey.bucket.model.seen.ConnectionFilter;
+import io.covey.bucket.model.seen.ConnectionOrigin;
+import io.covey.bucket.model.seen.ConnectionStart;
 import io.covey.bucket.rewind.HistoryRange;
 import io.covey.bucket.rewind.HistoryShare;
 import io.covey.bucket.rewind.HistoryStatus;
@@ -67,6 +72,34 @@ final class CommandSamples extends Samples<Command> {
                 new Command.OpenSession("c", SHARD, true, 303, 304, null, 0, defaults, "u", null, List.of("a", "b")));
         add("all", new Command.OpenSession("c", SHARD, true, 303, 304, null, 0, LIMITS, "u", CLIENT, List.of("a")));
         add(new Command.BindSession("c", "u"));
+        ConnectionOrigin.Certificate certificate = new ConnectionOrigin.Certificate("i", "0A", 305);
+        ConnectionStart start = new ConnectionStart(
+                new ConnectionOrigin("n", "l", 5, "a", "u", "m", certificate, 306),
+                true,
+                new ConnectionStart.Retention(307, 308));
+        add(
+                "recorded",
+                new Command.OpenSession("c", SHARD, true, 303, 304, null, 0, defaults, "u", null, List.of(), start));
+        add("recorded", new Command.CloseSession("c", 301, 302, false, -1, null, new ConnectionEnd("r", 303, 304)));
+        add(new EventCommand.RecordConnection("c", 301, start));
+        Message imported = new Message("t", new byte[] {1}, QoS.AT_LEAST_ONCE, false, Properties.EMPTY, 305, 306);
+        List<SpilledEntry> queued = List.of(new SpilledEntry(imported, 1, new int[] {307}, 0));
+        ImportItem session = new ImportItem.Session(
+                "c",
+                303,
+                "u",
+                List.of(new Subscription("f", QoS.AT_LEAST_ONCE, true, false, 0, 304)),
+                308,
+                309,
+                queued);
+        add(new MaintenanceCommand.ImportStep(new UUID(1, 2), 301, 302, false, session));
+        add(
+                "queue",
+                new MaintenanceCommand.ImportStep(new UUID(1, 2), 301, 302, false, new ImportItem.Queue("c", queued)));
+        add(
+                "retained",
+                new MaintenanceCommand.ImportStep(new UUID(1, 2), 301, 302, false, new ImportItem.Retained(imported)));
+        add("marker", new MaintenanceCommand.ImportStep(new UUID(1, 2), 301, 302, true, new ImportItem.Marker()));
         add(new Command.CloseSession("c", 301, -1, true, 302));
         add("reason", new Command.CloseSession("c", 301, 302, false, -1, "r"));
         add(new Command.CompleteTakeover("c", 301));
@@ -311,6 +344,10 @@ final class CommandSamples extends Samples<Command> {
         add(new MaintenanceCommand.ListSessions(SELECTION, MaintenanceCommand.SortOrder.QUEUE, 302));
         add(new MaintenanceCommand.FindSubscriptions("t", 301));
         add(new MaintenanceCommand.FindSessions(FILTER.restrictedTo(List.of("c")), "a", 302));
+        add(
+                "connection",
+                new MaintenanceCommand.FindSessions(
+                        FILTER.with(new ConnectionFilter("u", "a", "l", 5, 303, 304, true)), "a", 302));
         add(new MaintenanceCommand.FindRetained(List.of(new Command.ReadRetained("a/#", "a/b"))));
         add(new MaintenanceCommand.ReadQueue("c", true, 301));
         add(new MaintenanceCommand.ReadRoutePage(new RouteRequest(301, 302, true, 303, 304, 305)));

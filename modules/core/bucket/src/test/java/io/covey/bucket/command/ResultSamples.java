@@ -11,6 +11,9 @@ import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SharedStrategy;
 import io.covey.bucket.model.event.ClientEvent;
 import io.covey.bucket.model.recall.RecallCounts;
+import io.covey.bucket.model.seen.ConnectionEnd;
+import io.covey.bucket.model.seen.ConnectionOrigin;
+import io.covey.bucket.model.seen.LastConnection;
 import io.covey.bucket.rewind.HistoryStatus;
 import io.covey.bucket.rewind.Rewind;
 import io.covey.bucket.share.Activity;
@@ -128,6 +131,14 @@ final class ResultSamples extends Samples<Result> {
                 "user",
                 new Result.SessionDescribed(
                         new Result.SessionDescription("c", 301, null, 302, 309, List.of(), queue, 308, false, "u")));
+        LastConnection last = new LastConnection(
+                new ConnectionOrigin("n", "l", 5, "a", "u", "m", null, 303), new ConnectionEnd("r", 304, 305));
+        add(
+                "last",
+                new Result.SessionDescribed(new Result.SessionDescription(
+                        "c", 301, null, 302, 309, List.of(), queue, 308, false, "u", last)));
+        add(new Result.Imported(Result.Imported.Status.EXISTS));
+        add("ended", new Result.SessionList(1, List.of(Result.SessionSummary.ended("c", last))));
     }
 
     private void messages() {
