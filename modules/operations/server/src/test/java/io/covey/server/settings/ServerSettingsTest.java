@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.covey.access.AccessControl;
+import io.covey.auth.grant.ManagementRole;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.SharedStrategy;
 import io.covey.cluster.ClusterSettings;
@@ -429,8 +430,8 @@ class ServerSettingsTest {
     void operatorsAreUsers() {
         assertThat(settings(List.of("management.users-file=u", "management.operators=anna, ben"))
                         .management()
-                        .operators())
-                .containsExactlyInAnyOrder("anna", "ben");
+                        .roles())
+                .isEqualTo(Map.of("anna", ManagementRole.OPERATE, "ben", ManagementRole.OPERATE));
         assertThatThrownBy(() -> settings(List.of("management.operators=anna")))
                 .hasMessageStartingWith(
                         "management.operators: 'anna' (from --set) is not allowed without" + " management.users-file");

@@ -252,6 +252,17 @@ class ScopedTokensTest {
     }
 
     @Test
+    void theSupportRoleWritesABugReportAndTheReadRoleDoesNot() throws Exception {
+        String path = "/api/v1/bug-report";
+
+        assertThat(send(token("{'name': 'reporter', 'role': 'support'}"), "GET", path, "")
+                        .statusCode())
+                .isEqualTo(200);
+        assertThat(send(token("{'name': 'onlooker'}"), "GET", path, "").statusCode())
+                .isEqualTo(403);
+    }
+
+    @Test
     void aTokenShowsItsLastUseAndEndsItsStreamsWhenItExpires() throws Exception {
         String token = token("{'name': 'brief', 'expiresInSeconds': 3}");
         assertThat(listed("brief").getString("lastUsedAt")).isNull();
