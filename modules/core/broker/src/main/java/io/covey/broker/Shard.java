@@ -286,6 +286,7 @@ final class Shard implements ShardLifecycle {
                 loop,
                 status,
                 eventInterest,
+                events,
                 lanes,
                 registry,
                 settings.maintenance().lastSeen());

@@ -490,9 +490,14 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         }
     }
 
-    /** Sets whether all user names are redacted in the log and the client history, not only recognizable secrets. */
+    /** Sets whether all user names are redacted in the log and the records of connections, not only recognizable secrets. */
     public void hideUserNames(boolean hidden) {
         userNamesHidden = hidden;
+    }
+
+    /** Returns a user name as operators may see it. */
+    public String redactUserName(String user) {
+        return Redaction.userName(user, userNamesHidden);
     }
 
     /** Sets whether every connect and disconnect is logged. */
@@ -597,8 +602,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     }
 
     private RevealedName redacted(RevealedName name) {
-        return new RevealedName(
-                name.clientId(), name.user().isEmpty() ? "" : Redaction.userName(name.user(), userNamesHidden));
+        return new RevealedName(name.clientId(), redactUserName(name.user()));
     }
 
     /**

@@ -1095,7 +1095,7 @@ public enum Metric {
             "covey_management_refused_total",
             "denied requests to the management port",
             "`wrong_credentials`: a client has an outdated password or is guessing. The log has its address. `body_size`"
-                    + " and `memory`: split the request, or raise the heap.",
+                    + " and `memory`: split the request, or raise the heap. `recalls`: too many recalls are unfinished.",
             "reason"),
     PASSWORD_REHASHES(
             Kind.COUNTER,

@@ -372,6 +372,11 @@ final class ShardMetrics implements BrokerEvents {
     }
 
     @Override
+    public String redactUserName(String user) {
+        return node.redactUserName(user);
+    }
+
+    @Override
     public void renewed(ClientName client) {
         node.renewed(client);
     }

@@ -349,7 +349,9 @@ public final class SessionsApi {
             @Nullable
             String match,
 
-            @Doc("the tenant of the messages and clients, whose names then need no prefix") @Nullable
+            @Doc(
+                    "the tenant of the messages and clients, whose names then need no prefix; default: that of clientId or match")
+            @Nullable
             String tenant) {}
 
     /** The request of {@link #RECALL}. */
@@ -375,7 +377,7 @@ public final class SessionsApi {
             long delayedKept,
 
             @Doc(
-                    "the selected messages that stay, because they are just being published or moved, or the memory is full; repeat the recall")
+                    "the selected messages that stay, because they are just being published or moved, are deferred for a tenant, or the memory is full; repeat the recall")
             long skipped,
 
             Missing missing,

@@ -179,7 +179,7 @@ public final class ManagementServer {
         router.route(API_PATHS).handler(responses::throttle);
         audit.mount(router);
         guard.mountSessions(router);
-        SessionRoutes.mount(router, sessions, health);
+        SessionRoutes.mount(router, sessions, health, metrics::redactUserName);
         DrainRoutes.mount(router, drain);
         more.forEach(routes -> routes.mount(router));
         router.route().last().handler(context -> Responses.error(context, NOT_FOUND, "no such path"));

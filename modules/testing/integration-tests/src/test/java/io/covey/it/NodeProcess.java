@@ -98,6 +98,11 @@ public final class NodeProcess {
                 SharedClasses.options(work()));
     }
 
+    /** Returns a program for {@link #startBy} that replaces the argument of --config, which is otherwise /dev/null. */
+    public static List<String> withConfiguration(Path file) {
+        return List.of("bash", "-c", "exec \"${@/#\\/dev\\/null/$0}\"", file.toString());
+    }
+
     /** The same with these options for Java and no archive of classes. */
     static NodeProcess launch(
             String name,

@@ -4,6 +4,7 @@ import io.covey.broker.lane.Lanes;
 import io.covey.broker.registry.ConnectionRegistry;
 import io.covey.broker.registry.SessionHandle;
 import io.covey.broker.runtime.ShardStatus;
+import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.spi.ClientName;
 import io.covey.broker.spi.LastSeenSettings;
 import io.covey.bucket.command.Command;
@@ -44,6 +45,7 @@ public final class ConnectionRecorder {
     private final EventLoop loop;
     private final ShardStatus status;
     private final EventInterest eventInterest;
+    private final BrokerEvents events;
     private final Lanes lanes;
     private final ConnectionRegistry<? extends Subject> registry;
     private final boolean enabled;
@@ -54,12 +56,14 @@ public final class ConnectionRecorder {
             EventLoop loop,
             ShardStatus status,
             EventInterest eventInterest,
+            BrokerEvents events,
             Lanes lanes,
             ConnectionRegistry<? extends Subject> registry,
             LastSeenSettings settings) {
         this.loop = loop;
         this.status = status;
         this.eventInterest = eventInterest;
+        this.events = events;
         this.lanes = lanes;
         this.registry = registry;
         this.enabled = settings.enabled();
@@ -85,7 +89,7 @@ public final class ConnectionRecorder {
         }
         ClientName name = connection.name();
         Identity identity = name.identity();
-        String user = identity.user();
+        String user = events.redactUserName(identity.user());
         ConnectionOrigin origin = new ConnectionOrigin(
                 eventInterest.nodeName(),
                 name.listener(),

@@ -17,11 +17,11 @@ public record ImportBatch(UUID importId, List<Numbered> items, boolean dryRun) {
     public enum Status {
         /** It is replicated, and all nodes have its routes; in a dry run, nothing is known to prevent that. */
         IMPORTED,
-        /** An earlier run has handled it. */
+        /** An earlier run has stored it. */
         EARLIER,
         /** The cluster has a session of the client id or a retained message on the topic, which is unchanged. */
         EXISTS,
-        /** It cannot be stored under this node's settings. */
+        /** It cannot be stored under this node's settings, or no longer after an earlier run. */
         INVALID,
         /** A quota or a timeout has stopped it. No later batch may be sent until a retry has succeeded. */
         RETRY

@@ -25,7 +25,7 @@ record ImportLimits(SessionSettings settings, long nowMillis) {
             case ImportItem.Queue queue -> problemOfClientId(queue.clientId());
             case ImportItem.Retained retained ->
                 isReserved(retained.message().topic()) ? "its topic is reserved" : null;
-            case ImportItem.Marker _ -> null;
+            case ImportItem.Marker _, ImportItem.Skipped _ -> null;
         };
         return problem != null
                 ? problem
@@ -96,7 +96,7 @@ record ImportLimits(SessionSettings settings, long nowMillis) {
             case ImportItem.Queue queue -> new ImportItem.Queue(queue.clientId(), capped(queue));
             case ImportItem.Retained retained ->
                 new ImportItem.Retained(capped(retained).getFirst().message());
-            case ImportItem.Marker marker -> marker;
+            case ImportItem.Marker _, ImportItem.Skipped _ -> item;
         };
     }
 

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Sends one batch of an import to the buckets, and collects the outcomes. Confined to the shard's event loop. */
 public final class ImportRun {
@@ -26,6 +27,11 @@ public final class ImportRun {
 
     private static final Outcome UNCONFIRMED =
             new Outcome(Status.RETRY, "the cluster is overloaded or did not confirm it in time");
+
+    private static final String TOO_LATE = "an earlier run has left out messages that would now be out of order or"
+            + " outdated; publish them again if they are still needed";
+    private static final String UNKNOWN = "earlier runs have left out too many items to record whether this is one of"
+            + " them; check it, or repeat the import into an empty cluster";
 
     private final EventLoop loop;
     private final ShardStatus status;
@@ -68,20 +74,17 @@ public final class ImportRun {
         for (int i = 0; i < outcomes.size() && status.takesClients() && !lanes.isFull(); i++) {
             ImportBatch.Numbered next = batch.items().get(i);
             String problem = limits.problem(next.item());
-            if (problem != null) {
-                outcomes.set(i, new Outcome(Status.INVALID, problem));
-                continue;
-            }
             int partition = partitionOf(next.item());
             if (lanes.lane(partition).isFull()) {
                 break;
             }
             long previous = Objects.requireNonNullElse(lastSent.put(partition, next.number()), 0L);
+            ImportItem item = problem == null ? limits.apply(next.item()) : new ImportItem.Skipped();
             submit(
                     i,
                     partition,
-                    new ImportStep(
-                            batch.importId(), previous, next.number(), batch.dryRun(), limits.apply(next.item())),
+                    problem,
+                    new ImportStep(batch.importId(), previous, next.number(), batch.dryRun(), item),
                     completed);
         }
         completed.run();
@@ -93,11 +96,11 @@ public final class ImportRun {
             case ImportItem.Queue queue -> lanes.partitionOfClient(queue.clientId());
             case ImportItem.Retained retained ->
                 lanes.partitionOfTopic(retained.message().topic());
-            case ImportItem.Marker _ -> 0;
+            case ImportItem.Marker _, ImportItem.Skipped _ -> 0;
         };
     }
 
-    private void submit(int index, int partition, ImportStep step, Runnable completed) {
+    private void submit(int index, int partition, @Nullable String problem, ImportStep step, Runnable completed) {
         pending++;
         List<Result> confirmed = new ArrayList<>(1);
         lanes.lane(partition)
@@ -108,16 +111,22 @@ public final class ImportRun {
                                 confirmed::add,
                                 () -> { // [routes active before SUBACK]
                                     if (!finished && status.mayServe()) { // [lease required to serve]
-                                        outcomes.set(index, outcomeOf(confirmed.getFirst()));
+                                        outcomes.set(index, outcomeOf(confirmed.getFirst(), problem));
                                         completed.run();
                                     }
                                 }));
     }
 
-    private static Outcome outcomeOf(Result result) {
+    private static Outcome outcomeOf(Result result, @Nullable String problem) {
         return switch (result) {
             case Result.Imported imported ->
-                new Outcome(Status.valueOf(imported.status().name()), "");
+                switch (imported.status()) {
+                    case IMPORTED -> new Outcome(Status.IMPORTED, "");
+                    case EARLIER -> new Outcome(Status.EARLIER, "");
+                    case EXISTS -> new Outcome(Status.EXISTS, "");
+                    case SKIPPED -> new Outcome(Status.INVALID, Objects.requireNonNullElse(problem, TOO_LATE));
+                    case UNKNOWN -> new Outcome(Status.INVALID, Objects.requireNonNullElse(problem, UNKNOWN));
+                };
             case Result.QuotaExceeded exceeded -> new Outcome(Status.RETRY, describe(exceeded.quotaReason()));
             default -> new Outcome(Status.RETRY, "an earlier item of its partition was rejected");
         };

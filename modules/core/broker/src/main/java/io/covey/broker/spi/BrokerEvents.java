@@ -25,6 +25,11 @@ public interface BrokerEvents {
     /** Reports that a client was sent a successful CONNACK. */
     void connected(ClientName client);
 
+    /** Returns a user name without the secrets that the current settings keep from operators. */
+    default String redactUserName(String user) {
+        return user;
+    }
+
     /** Reports that a connected client has got other attributes or another authentication method. */
     void renewed(ClientName client);
 

@@ -314,10 +314,14 @@ public sealed interface Result {
         /** The ordinals are serialized. */
         public enum Status {
             IMPORTED,
-            /** An earlier run has handled the item. */
+            /** An earlier run has stored the item. */
             EARLIER,
             /** The bucket has kept its own session or retained message. */
-            EXISTS
+            EXISTS,
+            /** The sender has rejected the item, or an earlier run has left it out and it is too late to store it. */
+            SKIPPED,
+            /** The bucket no longer knows whether an earlier run has stored the item, and has not stored it now. */
+            UNKNOWN
         }
 
         @Override

@@ -6,7 +6,9 @@ import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.MaintenanceCommand.ImportStep;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.Result.Imported;
+import io.covey.bucket.command.Result.Imported.Status;
 import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.migration.ImportProgress.State;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.migration.ImportItem;
@@ -28,26 +30,22 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies {@link ImportStep}s. A bucket gets the items of an import in order and skips none, so one number says which it
- * has. A repeated run therefore restores nothing that clients have consumed or deleted since [exactly once].
+ * Applies {@link ImportStep}s. A bucket gets all its items of an import in order, and records which it has stored. A
+ * repeated run therefore stores only the others, and restores nothing that clients have consumed or deleted since
+ * [exactly once].
  */
 public final class Imports {
+    /** The most items of all imports that a bucket records as not stored. Replay depends on the value. */
+    static final int EXCEPTIONS_MAX = 1_024;
+
     /** Further imports make a bucket forget the oldest. */
     private static final int IMPORTS_MAX = 64;
-
-    /**
-     * @param number that of the last item
-     * @param incarnation that of the session that may get further messages, or 0
-     */
-    private record Progress(long number, long incarnation) {}
-
-    private static final Progress NONE = new Progress(0, 0);
 
     private final MemoryAccount memoryAccount;
     private final SessionTable sessions;
     private final SessionCommands sessionCommands;
     private final RetainedStore retained;
-    private final SequencedMap<UUID, Progress> progress = new LinkedHashMap<>();
+    private final SequencedMap<UUID, ImportProgress> progress = new LinkedHashMap<>();
 
     public Imports(
             MemoryAccount memoryAccount,
@@ -61,36 +59,73 @@ public final class Imports {
     }
 
     public Result apply(ImportStep step, long nowMillis) {
-        Progress before = progress.getOrDefault(step.importId(), NONE);
-        if (step.number() <= before.number) {
-            return new Imported(Imported.Status.EARLIER);
+        ImportProgress done = Objects.requireNonNullElseGet(progress.get(step.importId()), ImportProgress::new);
+        Status status = judge(step, done, nowMillis);
+        if (step.dryRun()) {
+            return new Imported(status);
         }
-        if (!step.dryRun() && step.previous() > before.number) {
+        if (step.previous() != 0 && step.previous() != done.lastHandled) {
             return EmptyResults.FENCED;
         }
-        boolean conflicts = conflicts(step, before, nowMillis);
-        if (!step.dryRun()) {
-            QuotaReason exceeded = conflicts ? null : store(step.item(), nowMillis);
-            if (exceeded != null) {
-                return new Result.QuotaExceeded(exceeded);
-            }
-            progress.putLast(step.importId(), new Progress(step.number(), conflicts ? 0 : incarnationOf(step.item())));
-            if (progress.size() > IMPORTS_MAX) {
-                progress.pollFirstEntry();
-            }
+        QuotaReason exceeded = status == Status.IMPORTED ? store(step.item(), nowMillis) : null;
+        if (exceeded != null) {
+            done.lastHandled = 0;
+            return new Result.QuotaExceeded(exceeded);
         }
-        return new Imported(conflicts ? Imported.Status.EXISTS : Imported.Status.IMPORTED);
+        record(step, status, done);
+        progress.putLast(step.importId(), done);
+        evict();
+        return new Imported(status);
     }
 
-    private boolean conflicts(ImportStep step, Progress before, long nowMillis) {
+    private Status judge(ImportStep step, ImportProgress done, long nowMillis) {
+        State state = done.stateOf(step.number());
+        if (state == State.STORED) {
+            return Status.EARLIER;
+        }
+        if (step.item() instanceof ImportItem.Retained value && retained.has(value.message(), nowMillis)) {
+            return Status.EXISTS;
+        }
+        if (state == State.UNKNOWN) {
+            return Status.UNKNOWN;
+        }
+        long incarnation = incarnationOf(step.item());
         return switch (step.item()) {
-            case ImportItem.Session session -> incarnationOf(session) != 0;
+            case ImportItem.Session _ -> incarnation == 0 ? Status.IMPORTED : Status.EXISTS;
             // A dry run has created no session. The session's own item reports a conflict.
-            case ImportItem.Queue queue ->
-                !step.dryRun() && (before.incarnation == 0 || incarnationOf(queue) != before.incarnation);
-            case ImportItem.Retained value -> retained.has(value.message(), nowMillis);
-            case ImportItem.Marker _ -> false;
+            case ImportItem.Queue _ when step.dryRun() && (state == State.NEW || incarnation == 0) -> Status.IMPORTED;
+            case ImportItem.Queue _ when done.mayAppend(incarnation, step.number()) -> Status.IMPORTED;
+            case ImportItem.Queue _ -> state == State.NEW ? Status.EXISTS : Status.SKIPPED;
+            // The deletion of the newer value also applies to this one.
+            case ImportItem.Retained _ -> state == State.SUPERSEDED ? Status.SKIPPED : Status.IMPORTED;
+            case ImportItem.Marker _ -> Status.IMPORTED;
+            case ImportItem.Skipped _ -> Status.SKIPPED;
         };
+    }
+
+    private void record(ImportStep step, Status status, ImportProgress done) {
+        done.lastHandled = step.number();
+        if (status == Status.IMPORTED) {
+            long incarnation = incarnationOf(step.item());
+            if (incarnation != 0) {
+                done.appended(incarnation, step.number());
+            }
+            done.record(step.number(), State.STORED);
+        } else if (status != Status.EARLIER && done.stateOf(step.number()) != State.UNKNOWN) {
+            done.record(step.number(), step.item() instanceof ImportItem.Retained ? State.SUPERSEDED : State.SKIPPED);
+        }
+    }
+
+    private void evict() {
+        if (progress.size() > IMPORTS_MAX) {
+            progress.pollFirstEntry();
+        }
+        if (progress.values().stream().mapToInt(ImportProgress::exceptionCount).sum() > EXCEPTIONS_MAX) {
+            progress.values().stream()
+                    .filter(oldest -> oldest.exceptionCount() > 0)
+                    .findFirst()
+                    .ifPresent(ImportProgress::evictException);
+        }
     }
 
     /** Returns the incarnation of an item's session, or 0 if there is none. */
@@ -121,7 +156,7 @@ public final class Imports {
                         value.message(), null, false, Command.StoreRetained.OnRejection.KEEP_OLD);
                 yield ((Result.RetainedStored) retained.retain(store, nowMillis)).refused();
             }
-            case ImportItem.Marker _ -> null;
+            case ImportItem.Marker _, ImportItem.Skipped _ -> null;
         };
     }
 
@@ -173,15 +208,13 @@ public final class Imports {
 
     public void write(ByteWriter out) {
         out.varInt(progress.size());
-        progress.forEach((id, done) -> out.i64(id.getMostSignificantBits())
-                .i64(id.getLeastSignificantBits())
-                .varLong(done.number)
-                .varLong(done.incarnation));
+        progress.forEach(
+                (id, done) -> done.write(out.i64(id.getMostSignificantBits()).i64(id.getLeastSignificantBits())));
     }
 
     public void read(ByteReader in) {
         for (int i = ListCodec.count(in); i > 0; i--) {
-            progress.put(new UUID(in.i64(), in.i64()), new Progress(in.varLong(), in.varLong()));
+            progress.put(new UUID(in.i64(), in.i64()), ImportProgress.read(in));
         }
     }
 }

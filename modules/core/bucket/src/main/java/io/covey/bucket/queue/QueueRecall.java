@@ -35,6 +35,13 @@ public final class QueueRecall {
         queue.backlog().forEachInMemory(entry -> verdicts.accept(judge(entry)));
     }
 
+    /** Returns the number of selected entries in memory, plus all entries on disk. */
+    public long countPossibleMatches() {
+        long[] possible = {queue.messages()};
+        judgeInMemory(verdict -> possible[0] -= verdict == Verdict.UNSELECTED ? 1 : 0);
+        return possible[0];
+    }
+
     /** Removes the recalled entries that wait in memory. */
     public void removeFromMemory() {
         queue.backlog().removeIf(entry -> judge(entry) == Verdict.RECALLED, entry -> {

@@ -13,16 +13,21 @@ import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.DelayedKey;
 import io.covey.bucket.model.DelayedMessage;
 import io.covey.bucket.model.recall.RecallCounts;
+import io.covey.bucket.model.recall.RecallSelector;
 import io.covey.bucket.model.recall.RecallSelector.Verdict;
 import io.covey.bucket.outbox.Outbox;
 import io.covey.bucket.queue.DeliveryQueue;
+import io.covey.bucket.queue.QueueRecall;
 import io.covey.bucket.queue.QueuedMessage;
 import io.covey.bucket.session.DurableState;
+import io.covey.bucket.session.SessionState;
 import io.covey.bucket.session.SessionTable;
+import io.covey.bucket.tenant.SharedBacklog;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
+import io.covey.protocol.topic.Namespace;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -90,6 +95,9 @@ public final class Recalls {
                 : sweep(job, nowMillis, durable -> dispatch.accept(durable, consumers));
         if (state == State.DONE) {
             countInTransit(job);
+            if (job.command.delayed()) {
+                countDeferred(job);
+            }
         }
         if (state == State.DONE || state == State.STALLED) {
             remove(job);
@@ -152,6 +160,22 @@ public final class Recalls {
                 job.count(RecallCounts.ofSkipped(effect.messages().stream()
                         .filter(job.selector()::matches)
                         .count()));
+            }
+        }
+    }
+
+    /**
+     * Counts the deferred messages of tenants that may be selected. A bucket can read only their topics, and only in
+     * memory. This precedes the sweep, which finds those that were published in the meantime.
+     */
+    private void countDeferred(RecallJob job) {
+        RecallSelector selector = job.selector();
+        RecallSelector byTopic = new RecallSelector("", selector.filter(), selector.tenant(), Long.MAX_VALUE);
+        for (SessionState session : sessions.reserved()) {
+            String tenant = SharedBacklog.tenantOfDeferred(session.clientId());
+            DurableState durable = session.durable();
+            if (durable != null && Namespace.isValidName(tenant) && selector.mayMatchIn(Namespace.of(tenant))) {
+                job.count(RecallCounts.ofSkipped(new QueueRecall(durable.queue(), byTopic).countPossibleMatches()));
             }
         }
     }

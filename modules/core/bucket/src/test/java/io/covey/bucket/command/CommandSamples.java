@@ -99,6 +99,7 @@ final class CommandSamples extends Samples<Command> {
         add(
                 "retained",
                 new MaintenanceCommand.ImportStep(new UUID(1, 2), 301, 302, false, new ImportItem.Retained(imported)));
+        add("skipped", new MaintenanceCommand.ImportStep(new UUID(1, 2), 301, 302, false, new ImportItem.Skipped()));
         add("marker", new MaintenanceCommand.ImportStep(new UUID(1, 2), 301, 302, true, new ImportItem.Marker()));
         add(new Command.CloseSession("c", 301, -1, true, 302));
         add("reason", new Command.CloseSession("c", 301, 302, false, -1, "r"));

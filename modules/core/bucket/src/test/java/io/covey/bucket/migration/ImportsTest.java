@@ -8,6 +8,7 @@ import io.covey.bucket.chunk.ChunkFormat;
 import io.covey.bucket.chunk.SpilledEntry;
 import io.covey.bucket.command.MaintenanceCommand.ImportStep;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.command.Result.Imported.Status;
 import io.covey.bucket.model.migration.ImportItem;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,6 +77,87 @@ class ImportsTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    void aRunReportsAsStoredExactlyWhatIsQueuedInOrder(long seed) {
+        Random random = new Random(seed);
+        List<ImportItem> items = items();
+        List<Status> outcomes = new ArrayList<>();
+        int runs = 6;
+        for (int run = 1; run <= runs; run++) {
+            outcomes.clear();
+            int end = run == runs ? items.size() : random.nextInt(items.size());
+            for (int i = 0; i < end; i++) {
+                bucket.room = run < runs && random.nextInt(20) == 0 ? MemoryPressure.NOTHING : MemoryPressure.ALL;
+                ImportItem item = run < runs && random.nextInt(3) == 0 ? new ImportItem.Skipped() : items.get(i);
+                if (bucket.run(new ImportStep(ID, i, i + 1L, false, item)) instanceof Result.Imported result) {
+                    outcomes.add(result.status());
+                }
+            }
+            bucket.restart();
+        }
+
+        for (int session = 0; session < SESSIONS; session++) {
+            List<Status> own = outcomes.subList(session * PARTS, (session + 1) * PARTS);
+            assertThat(TestBucket.texts(bucket.connect("c" + session).entries()))
+                    .as("c" + session + " " + own)
+                    .startsWith("part 0")
+                    .isEqualTo(IntStream.range(0, PARTS)
+                            .filter(part -> own.get(part) == Status.IMPORTED || own.get(part) == Status.EARLIER)
+                            .mapToObj(part -> "part " + part)
+                            .toList());
+        }
+    }
+
+    private Status send(long number, ImportItem item) {
+        return bucket.<Result.Imported>runQuietly(new ImportStep(ID, 0, number, false, item))
+                .status();
+    }
+
+    private List<Status> sendFirst(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> send(i + 1L, items().get(i)))
+                .toList();
+    }
+
+    @Test
+    void aSessionIsImportedOnceItsConflictIsResolved() {
+        bucket.close("c0", bucket.connect("c0").epoch());
+        assertThat(sendFirst(4)).containsExactly(Status.EXISTS, Status.EXISTS, Status.EXISTS, Status.IMPORTED);
+        assertThat(sendFirst(4)).containsExactly(Status.EXISTS, Status.SKIPPED, Status.SKIPPED, Status.EARLIER);
+
+        bucket.close("c0", bucket.open("c0", true, 0).epoch());
+
+        assertThat(sendFirst(6)).filteredOn(status -> status != Status.IMPORTED).containsExactly(Status.EARLIER);
+        assertThat(sendFirst(6)).containsOnly(Status.EARLIER);
+        assertThat(List.of("c0", "c1"))
+                .allSatisfy(id -> assertThat(TestBucket.texts(bucket.connect(id).entries()))
+                        .containsExactly("part 0", "part 1", "part 2"));
+    }
+
+    @Test
+    void aRetainedMessageDoesNotReturnAfterItsNewerValueIsGone() {
+        Message newer = bucket.message("t", "newer", QoS.AT_LEAST_ONCE, true, bucket.nowMillis + 1_000);
+        ImportItem old = new ImportItem.Retained(bucket.message("t", "old", QoS.AT_LEAST_ONCE, true, Message.NEVER));
+        send(1, new ImportItem.Retained(newer));
+        assertThat(List.of(send(2, old), send(2, old))).containsOnly(Status.EXISTS);
+
+        bucket.advanceSeconds(2);
+
+        assertThat(send(2, old)).isEqualTo(Status.SKIPPED);
+    }
+
+    @Test
+    void itemsBeyondTheLimitOfExceptionsAreNeitherStoredNorReportedAsStored() { // [bounded resources]
+        int count = Imports.EXCEPTIONS_MAX + 2;
+        IntStream.rangeClosed(1, count).forEach(number -> send(number, new ImportItem.Skipped()));
+        bucket.restart();
+
+        assertThat(IntStream.rangeClosed(1, count).mapToObj(number -> send(number, new ImportItem.Marker())))
+                .filteredOn(status -> status != Status.IMPORTED)
+                .containsExactly(Status.UNKNOWN, Status.UNKNOWN);
+    }
+
     @Test
     void theRestOfAQueueDoesNotEnterASessionThatItsClientHasReplaced() {
         bucket.run(new ImportStep(ID, 0, 1, false, items().get(0)));
@@ -82,7 +165,7 @@ class ImportsTest {
 
         assertThat(bucket.<Result.Imported>run(new ImportStep(ID, 0, 2, false, items().get(1)))
                         .status())
-                .isEqualTo(Result.Imported.Status.EXISTS);
+                .isEqualTo(Status.EXISTS);
         assertThat(bucket.describe("c0").queue().messages()).isZero();
     }
 }

@@ -14,6 +14,7 @@ import io.covey.bucket.command.SessionSelection;
 import io.covey.bucket.model.DelayedMessage;
 import io.covey.bucket.model.recall.RecallCounts;
 import io.covey.bucket.model.recall.RecallSelector;
+import io.covey.bucket.tenant.SharedBacklog;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
@@ -136,6 +137,30 @@ class RecallsTest {
         assertThat(List.of("", "acme", "other"))
                 .filteredOn(tenant -> new RecallSelector("order-1", "", tenant, 0).matches(scoped))
                 .containsExactly("acme");
+    }
+
+    @Test
+    void deferredMessagesOfATenantAreReportedAsSkipped() {
+        String queue = SharedBacklog.deferredQueue("acme");
+        for (String topic : List.of("firmware/1", "firmware/2", "other")) {
+            Message entry = bucket.message("$tenants/acme/" + topic, "x".repeat(500), QoS.AT_LEAST_ONCE);
+            bucket.run(new Command.AppendToSinks(List.of(new Command.AppendToSinks.Row(queue, entry)), null));
+        }
+
+        assertThat(skipped("", "$tenants/acme/firmware/#", "acme")).isEqualTo(2);
+        assertThat(skipped("", "$tenants/+/firmware/1", "")).isEqualTo(1);
+        assertThat(skipped("order-1", "", "acme")).as("the id is unreadable").isEqualTo(3);
+        bucket.spillAll(1 << 10);
+        assertThat(skipped("", "$tenants/acme/firmware/#", "acme")).isEqualTo(3);
+        assertThat(skipped("", "$tenants/beta/#", "beta")).isZero(); // [tenant isolation]
+        assertThat(skipped("order-1", "", "")).isZero();
+        assertThat(skipped("", "#", "")).isZero();
+    }
+
+    private long skipped(String id, String filter, String tenant) {
+        RecallSelector selector = new RecallSelector(id, filter, tenant, Long.MAX_VALUE);
+        return finish(new MaintenanceCommand.Recall(1, selector, SessionSelection.ALL, true, false))
+                .skipped();
     }
 
     @Test

@@ -123,7 +123,7 @@ public final class MigrationApi {
 
     /** An element of {@link Migrated#outcomes}. */
     public record MigrationOutcome(
-            @Doc("earlier: a previous run has handled it; exists: the cluster's own data was kept")
+            @Doc("earlier: a previous run has stored it; exists: the cluster's own data was kept")
             @OneOf({"imported", "earlier", "exists", "invalid", "retry"})
             String status,
 

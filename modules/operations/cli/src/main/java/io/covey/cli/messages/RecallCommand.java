@@ -72,7 +72,7 @@ public final class RecallCommand extends OperatorCommand {
                 sum(outcome, RecallResult::delayedKept),
                 "delayed, and not queued for any client yet; recall without --client and --sessions");
         long skipped = sum(outcome, RecallResult::skipped);
-        warn(skipped, "just being published or moved, or the memory is full; repeat the recall");
+        warn(skipped, "just being published or moved, deferred for a tenant, or the memory is full; repeat the recall");
         if (outcome.dryRun()) {
             return outcome.printToken(json());
         }

@@ -131,7 +131,8 @@ final class ImportPass implements ItemConverter.Target {
                 && !item.messages().isEmpty()) {
             reject(
                     subjectOf(item),
-                    "the cluster already has a session of this client id, which would not get the queued messages");
+                    "the cluster already has a session of this client id, which would not get the queued messages;"
+                            + " to import them, delete that session and repeat the import");
         }
     }
 

@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Handles requests for one client's session, connection, queue and history. Confined to the management event loop. */
@@ -48,18 +49,21 @@ final class ClientDetails {
     private final ClientHistories histories;
     private final PayloadViews payloads;
     private final Health health;
+    private final UnaryOperator<String> redactUserName;
 
     ClientDetails(
             RunningBroker broker,
             ClientEndpointLookup endpoints,
             ClientHistories histories,
             Health health,
-            PayloadViews payloads) {
+            PayloadViews payloads,
+            UnaryOperator<String> redactUserName) {
         this.payloads = payloads;
         this.broker = broker;
         this.endpoints = endpoints;
         this.histories = histories;
         this.health = health;
+        this.redactUserName = redactUserName;
     }
 
     /** Responds with a client's details, or with 404 if it has no session. */
@@ -80,7 +84,9 @@ final class ClientDetails {
                         reply.context().vertx().getOrCreateContext())
                 .map(found -> found.orElseThrow(
                         () -> new ApiException(NOT_FOUND, "no session for this client id, and no stored connection")))
-                .onComplete(line -> reply.send(ClientViews.summary(line, null, ClusterTime.now(health))), reply::fail);
+                .onComplete(
+                        line -> reply.send(ClientViews.summary(line, null, redactUserName, ClusterTime.now(health))),
+                        reply::fail);
     }
 
     /** Looks up the client's session, and responds with 404 if there is none. */
@@ -112,9 +118,9 @@ final class ClientDetails {
                 deadline,
                 (known, ignored) -> histories.of(clientId, deadline, (events, answers) -> {
                     long now = ClusterTime.now(health);
-                    SessionView session = SessionViews.of(report, now, System.currentTimeMillis());
+                    SessionView session = SessionViews.of(report, redactUserName, now, System.currentTimeMillis());
                     reply.send(new Client(
-                            ClientViews.summary(report.session(), session, known.get(clientId), now),
+                            ClientViews.summary(report.session(), session, known.get(clientId), redactUserName, now),
                             session.boundTo(),
                             session.sending(),
                             session.connection(),

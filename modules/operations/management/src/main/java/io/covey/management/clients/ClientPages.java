@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,12 +38,19 @@ final class ClientPages {
     private final RunningBroker broker;
     private final ClientEndpointLookup endpoints;
     private final Health health;
+    private final UnaryOperator<String> redactUserName;
 
-    ClientPages(Vertx vertx, RunningBroker broker, ClientEndpointLookup endpoints, Health health) {
+    ClientPages(
+            Vertx vertx,
+            RunningBroker broker,
+            ClientEndpointLookup endpoints,
+            Health health,
+            UnaryOperator<String> redactUserName) {
         this.vertx = vertx;
         this.broker = broker;
         this.endpoints = endpoints;
         this.health = health;
+        this.redactUserName = redactUserName;
     }
 
     /**
@@ -139,8 +147,8 @@ final class ClientPages {
                 missing = missing.withNodes(answers.silent());
                 String cursor = next;
                 for (SessionSummary line : lines) {
-                    LatestConnection endpoint =
-                            LatestConnection.of(line.clientId(), line.last(), known.get(line.clientId()));
+                    LatestConnection endpoint = LatestConnection.of(
+                            line.clientId(), line.last(), known.get(line.clientId()), redactUserName);
                     if (page.size() == max) {
                         cursor = page.get(max - 1).clientId();
                         break;
@@ -213,6 +221,6 @@ final class ClientPages {
     }
 
     private ClientSummary summary(SessionSummary line, @Nullable LatestConnection endpoint) {
-        return ClientViews.summary(line, endpoint, ClusterTime.now(health));
+        return ClientViews.summary(line, endpoint, redactUserName, ClusterTime.now(health));
     }
 }

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * The routes under {@code /api/v1/clients}: list clients, show one, and run actions on one client or on all that match
@@ -54,13 +55,14 @@ public final class ClientRoutes implements Routes {
             ClientHistory own,
             ClientHistories histories,
             Health health,
-            PayloadViews payloads) {
+            PayloadViews payloads,
+            UnaryOperator<String> redactUserName) {
         ClientEndpointLookup endpoints = new ClientEndpointLookup(vertx, broker, clusterRpc, own, health);
         this.broker = broker;
-        this.pages = new ClientPages(vertx, broker, endpoints, health);
+        this.pages = new ClientPages(vertx, broker, endpoints, health, redactUserName);
         Rankings rankings = new Rankings(vertx, broker);
         this.sorted = new SortedClients(rankings, pages);
-        this.one = new ClientDetails(broker, endpoints, histories, health, payloads);
+        this.one = new ClientDetails(broker, endpoints, histories, health, payloads, redactUserName);
         this.counts = new MessageCountLookup(vertx, broker, clusterRpc);
         this.preparation = new PreparationRoutes(vertx, broker);
         ClientActions executor = new ClientActions(vertx, broker, clusterRpc);

@@ -12,14 +12,19 @@ import io.covey.management.query.ClusterTime;
 import io.covey.observability.DisconnectCauses;
 import io.covey.observability.MessageId;
 import java.time.Instant;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Joins a session with its client's latest connection, from its bucket and from the nodes' histories. */
 final class ClientViews {
     private ClientViews() {}
 
-    static ClientSummary summary(SessionSummary line, @Nullable LatestConnection inHistory, long clusterMillis) {
-        LatestConnection latest = LatestConnection.of(line.clientId(), line.last(), inHistory);
+    static ClientSummary summary(
+            SessionSummary line,
+            @Nullable LatestConnection inHistory,
+            UnaryOperator<String> redactUserName,
+            long clusterMillis) {
+        LatestConnection latest = LatestConnection.of(line.clientId(), line.last(), inHistory, redactUserName);
         Instant disconnectedAt = ClusterTime.toInstantOrNull(
                 LastConnection.disconnectedAtMillis(line.last(), line.disconnectedAtMillis()), clusterMillis);
         return new ClientSummary(
@@ -39,12 +44,15 @@ final class ClientViews {
             Result.SessionDescription stored,
             SessionView session,
             @Nullable LatestConnection inHistory,
+            UnaryOperator<String> redactUserName,
             long clusterMillis) {
         SessionSummary.Trait trait = stored.prepared() ? SessionSummary.Trait.PREPARED : SessionSummary.Trait.NONE;
         return new ClientSummary(
                 session.clientId(),
                 state(session.connected()),
-                contact(LatestConnection.of(stored.clientId(), stored.last(), inHistory), clusterMillis),
+                contact(
+                        LatestConnection.of(stored.clientId(), stored.last(), inHistory, redactUserName),
+                        clusterMillis),
                 session.disconnectedAt(),
                 lastSeen(stored.last(), trait, stored.disconnectedAtMillis(), session.disconnectedAt()),
                 session.expirySeconds(),

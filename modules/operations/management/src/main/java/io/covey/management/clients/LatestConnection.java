@@ -4,6 +4,7 @@ import io.covey.api.binding.OmitIfNull;
 import io.covey.bucket.model.seen.ConnectionOrigin;
 import io.covey.bucket.model.seen.LastConnection;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,15 @@ record LatestConnection(
      * subscriptions, so it is preferred for the same connection, and used if there is no record.
      */
     static @Nullable LatestConnection of(
+            String clientId,
+            @Nullable LastConnection stored,
+            @Nullable LatestConnection inHistory,
+            UnaryOperator<String> redactUserName) {
+        LatestConnection latest = choose(clientId, stored, inHistory);
+        return latest == null ? null : latest.redacted(redactUserName);
+    }
+
+    private static @Nullable LatestConnection choose(
             String clientId, @Nullable LastConnection stored, @Nullable LatestConnection inHistory) {
         if (stored == null) {
             return inHistory;
@@ -52,6 +62,23 @@ record LatestConnection(
                 origin.listener(),
                 SessionViews.version(origin.protocolLevel()),
                 inHistory == null || !inHistory.connected ? null : inHistory.subscriptions);
+    }
+
+    /** Applies the current redaction, which may be stricter than it was when the client connected. */
+    private LatestConnection redacted(UnaryOperator<String> redactUserName) {
+        return new LatestConnection(
+                node,
+                clientId,
+                connected,
+                connectedAt,
+                redactUserName.apply(user),
+                redactUserName.apply(claimedUser),
+                authMethod,
+                attributes,
+                address,
+                listener,
+                protocol,
+                subscriptions);
     }
 
     /** Returns the more recent connection. An open one wins over a closed one, regardless of timestamps. */

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /** The routes that list and show sessions. {@code AccessGuard} authorizes the requests. */
 public final class SessionRoutes {
@@ -39,14 +40,16 @@ public final class SessionRoutes {
 
     private final Sessions sessions;
     private final Health health;
+    private final UnaryOperator<String> redactUserName;
 
-    private SessionRoutes(Sessions sessions, Health health) {
+    private SessionRoutes(Sessions sessions, Health health, UnaryOperator<String> redactUserName) {
         this.sessions = sessions;
         this.health = health;
+        this.redactUserName = redactUserName;
     }
 
-    public static void mount(Router router, Sessions sessions, Health health) {
-        SessionRoutes routes = new SessionRoutes(sessions, health);
+    public static void mount(Router router, Sessions sessions, Health health, UnaryOperator<String> redactUserName) {
+        SessionRoutes routes = new SessionRoutes(sessions, health, redactUserName);
         new ApiRouter(router).on(SessionsApi.LIST, routes::list).on(SessionsApi.SHOW, routes::show);
     }
 
@@ -55,8 +58,8 @@ public final class SessionRoutes {
         sessions.describe(path.clientId(), new SessionCallback() {
             @Override
             public void found(SessionReport report) {
-                own.runOnContext(back ->
-                        reply.send(SessionViews.of(report, ClusterTime.now(health), System.currentTimeMillis())));
+                own.runOnContext(back -> reply.send(
+                        SessionViews.of(report, redactUserName, ClusterTime.now(health), System.currentTimeMillis())));
             }
 
             @Override

@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Converts sessions to the records of the REST API. */
@@ -43,19 +44,20 @@ final class SessionViews {
      * @param nowMillis the current cluster time, the time base of the report's timestamps
      * @param wallMillis the current system time, to which the timestamps are converted
      */
-    static SessionView of(SessionReport report, long nowMillis, long wallMillis) {
-        return new SessionViews(nowMillis, wallMillis).of(report);
+    static SessionView of(SessionReport report, UnaryOperator<String> redactUserName, long nowMillis, long wallMillis) {
+        return new SessionViews(nowMillis, wallMillis).of(report, redactUserName);
     }
 
-    private SessionView of(SessionReport report) {
+    private SessionView of(SessionReport report, UnaryOperator<String> redactUserName) {
         SessionDescription session = report.session();
         LiveConnection live = report.live();
         ShardAddress owner = session.owner();
+        String user = session.user();
         return new SessionView(
                 session.clientId(),
                 owner != null,
                 session.prepared(),
-                session.user(),
+                user == null ? null : redactUserName.apply(user),
                 new Sending(lower(report.state()), report.reason()),
                 session.epoch(),
                 owner == null ? null : new SessionOwner(Long.toString(owner.node()), owner.shard()),
@@ -69,7 +71,7 @@ final class SessionViews {
                 live == null ? null : connection(live));
     }
 
-    /** Converts a list of sessions. Timestamps are converted as in {@link #of(SessionReport, long, long)}. */
+    /** Converts a list of sessions. Timestamps are converted as in {@link #of(SessionReport, UnaryOperator, long, long)}. */
     static List<SessionEntry> of(List<Result.SessionSummary> lines, long nowMillis, long wallMillis) {
         return lines.stream()
                 .map(new SessionViews(nowMillis, wallMillis)::entry)

@@ -52,6 +52,9 @@ final class ClientDiagnostics {
     @Nullable
     LastConnection last;
 
+    /** The user of {@link #last}, as operators may see it. */
+    String lastUser = "";
+
     /** The error of the session lookup, or the empty string if it succeeded. */
     String sessionTrouble = "";
 

@@ -310,8 +310,8 @@ final class Diagnosis {
                 origin.address(),
                 "connectedAt",
                 time.apply(origin.connectedAtMillis()));
-        if (!origin.user().isEmpty()) {
-            add(Finding.LAST_USER, "user", origin.user());
+        if (!facts.lastUser.isEmpty()) {
+            add(Finding.LAST_USER, "user", facts.lastUser);
         }
         ConnectionOrigin.Certificate certificate = origin.certificate();
         if (certificate != null) {

@@ -16,6 +16,7 @@ import io.covey.broker.query.QueryCallback;
 import io.covey.broker.query.QueryPage;
 import io.covey.bucket.command.GroupQueuesQuery;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.seen.LastConnection;
 import io.covey.management.clients.ClientHistories;
 import io.covey.management.history.LoadHistory;
 import io.covey.management.http.ApiException;
@@ -260,7 +261,7 @@ public final class ExplainRoutes implements Routes {
                 public void found(SessionReport report) {
                     answered(() -> {
                         facts.session = report;
-                        facts.last = report.session().last();
+                        setLastConnection(report.session().last());
                         askExpectedInvalid(report);
                         if (report.live() != null) {
                             readGroups(report);
@@ -283,14 +284,20 @@ public final class ExplainRoutes implements Routes {
             });
         }
 
+        private void setLastConnection(@Nullable LastConnection last) {
+            facts.last = last;
+            facts.lastUser =
+                    last == null ? "" : metrics.redactUserName(last.origin().user());
+        }
+
         private void askLastConnection(int partition) {
             Node node = broker.serving();
             if (node != null) {
                 open++;
                 LastConnectionLookup.find(node, facts.client, own).onComplete(found -> {
                     if (found.succeeded()) {
-                        facts.last =
-                                found.result().map(Result.SessionSummary::last).orElse(null);
+                        setLastConnection(
+                                found.result().map(Result.SessionSummary::last).orElse(null));
                     } else {
                         facts.missingPartitions.add(partition);
                     }

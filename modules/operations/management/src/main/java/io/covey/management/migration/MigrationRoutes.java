@@ -10,6 +10,7 @@ import io.covey.broker.migration.ImportBatch;
 import io.covey.broker.migration.ImportBatch.Outcome;
 import io.covey.broker.migration.ImportBatch.Status;
 import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.migration.ImportItem;
 import io.covey.management.audit.AuditLog;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
@@ -119,9 +120,20 @@ public final class MigrationRoutes implements Routes {
                             outcome -> own.runOnContext(back -> published.complete(outcome)));
                     return published.future().compose(outcome -> {
                         Outcome failure = failureOf(outcome);
-                        return failure == null ? run(node, marker) : Future.succeededFuture(List.of(failure));
+                        return failure == null ? run(node, marker) : recordFailure(node, marker, failure);
                     });
                 });
+    }
+
+    /** Records a rejected publish, which the markers of later ones would otherwise pass off as published. */
+    private Future<List<Outcome>> recordFailure(Node node, ImportBatch marker, Outcome failure) {
+        if (failure.status() == Status.RETRY) {
+            return Future.succeededFuture(List.of(failure));
+        }
+        ImportBatch.Numbered skipped =
+                new ImportBatch.Numbered(marker.items().getFirst().number(), new ImportItem.Skipped());
+        return run(node, new ImportBatch(marker.importId(), List.of(skipped), false))
+                .map(recorded -> recorded.getFirst().status() == Status.INVALID ? List.of(failure) : recorded);
     }
 
     private static @Nullable Outcome failureOf(OperatorPublisher.Outcome outcome) {

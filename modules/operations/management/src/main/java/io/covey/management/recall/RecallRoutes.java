@@ -24,6 +24,8 @@ import io.covey.management.http.Routes;
 import io.covey.management.query.IdPattern;
 import io.covey.management.query.RunningBroker;
 import io.covey.management.query.TenantParameter;
+import io.covey.observability.Meters;
+import io.covey.observability.Metric;
 import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.TopicFilters;
 import io.vertx.core.Context;
@@ -51,11 +53,13 @@ public final class RecallRoutes implements Routes {
 
     private final Vertx vertx;
     private final RunningBroker broker;
+    private final Meters meters;
 
     /** @param vertx provides the management event loop */
-    public RecallRoutes(Vertx vertx, RunningBroker broker) {
+    public RecallRoutes(Vertx vertx, RunningBroker broker, Meters meters) {
         this.vertx = vertx;
         this.broker = broker;
+        this.meters = meters;
     }
 
     @Override
@@ -86,9 +90,10 @@ public final class RecallRoutes implements Routes {
         IdPattern pattern = clients == null
                 ? null
                 : target.match() == null ? new IdPattern(List.of(clients)) : IdPattern.of(clients);
+        Namespace ofMessages = clients == null ? namespace : Namespace.containing(clients);
         RecallSelector messages = new RecallSelector(
                 Objects.requireNonNullElse(target.id(), ""),
-                target.filter() == null ? "" : TenantParameter.topic(namespace, target.filter()),
+                target.filter() == null ? "" : scoped(ofMessages, target),
                 clients == null ? Objects.requireNonNullElse(target.tenant(), "") : Namespace.tenantOf(clients),
                 removal.isDryRun() || removal.sparesNewMessages() ? removal.asOfMillis() : Long.MAX_VALUE);
         RecallProgress start = startOf(removal);
@@ -100,6 +105,14 @@ public final class RecallRoutes implements Routes {
         removal.keepAlive();
         (pattern == null ? Future.succeededFuture() : SessionSelector.requireUnambiguous(broker, removal, pattern))
                 .onComplete(checked -> run.step(start), removal::fail);
+    }
+
+    /** Without the parameter tenant, a filter that names tenants itself is taken as it is. */
+    private static String scoped(Namespace namespace, RecallTarget target) {
+        String filter = Objects.requireNonNull(target.filter());
+        return target.tenant() == null && Namespace.isScoped(filter)
+                ? filter
+                : TenantParameter.topic(namespace, filter);
     }
 
     private static void validate(RecallTarget target) {
@@ -184,6 +197,7 @@ public final class RecallRoutes implements Routes {
                     .addMissing(Missing.ofPartitions(
                             outcome.progress().failed().stream().sorted().toList()));
             if (outcome.rejected()) {
+                meters.counter(Metric.MANAGEMENT_REFUSED, "recalls").increment();
                 removal.finish();
                 removal.fail(new ApiException(
                         TOO_MANY_REQUESTS,

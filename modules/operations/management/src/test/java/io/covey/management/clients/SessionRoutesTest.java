@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -91,22 +92,26 @@ class SessionRoutesTest {
                         NodeAccount::unlimited,
                         new Meters()))
                 .failureHandler(ManagementServer::failed);
-        SessionRoutes.mount(router, sessions, new Health() {
-            @Override
-            public List<Condition> conditions() {
-                return List.of();
-            }
+        SessionRoutes.mount(
+                router,
+                sessions,
+                new Health() {
+                    @Override
+                    public List<Condition> conditions() {
+                        return List.of();
+                    }
 
-            @Override
-            public boolean hasStarted() {
-                return true;
-            }
+                    @Override
+                    public boolean hasStarted() {
+                        return true;
+                    }
 
-            @Override
-            public List<EventLoop> loops() {
-                return List.of(); // without event loops, the cluster's time is that of the machine
-            }
-        });
+                    @Override
+                    public List<EventLoop> loops() {
+                        return List.of(); // without event loops, the cluster's time is that of the machine
+                    }
+                },
+                UnaryOperator.identity());
         port = vertx.createHttpServer()
                 .requestHandler(router)
                 .listen(0, "127.0.0.1")

@@ -371,7 +371,7 @@ public final class ManagementPort {
                 new SubscriptionRoutes(vertx, node, rpc),
                 new GroupDropRoutes(rpc, metrics),
                 new DelayedRoutes(vertx, node, payloads),
-                new RecallRoutes(vertx, node),
+                new RecallRoutes(vertx, node, metrics.meters()),
                 new ListenerRoutes(rpc, listeners::all),
                 new BackupRoutes(vertx, backup, administration.state(), metrics.meters()),
                 new MigrationRoutes(
@@ -380,7 +380,8 @@ public final class ManagementPort {
                         user -> administration
                                 .chain()
                                 .sessionOwnerOf(user, administration.state().hasUsersOrRoles())),
-                new ClientRoutes(vertx, node, rpc, metrics.history(), histories, health, payloads),
+                new ClientRoutes(
+                        vertx, node, rpc, metrics.history(), histories, health, payloads, metrics::redactUserName),
                 new RuleRoutes(settings.nodeName(), settings.plugins()::functions),
                 new RefusalRoutes(histories)));
         RunningSettings changed = changeable;

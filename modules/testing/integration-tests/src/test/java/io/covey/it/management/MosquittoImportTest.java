@@ -94,10 +94,13 @@ class MosquittoImportTest {
         Path yaml = Files.write(
                 directory.resolve("covey.yaml"),
                 output.lines().filter(line -> !line.startsWith("covey: ")).toList());
-        // Replaces the argument of --config, which is /dev/null for the nodes of other tests.
-        List<String> withFile = List.of("bash", "-c", "exec \"${@/#\\/dev\\/null/$0}\"", yaml.toString());
         return NodeProcess.startBy(
-                withFile, "imported", localPort, ports[2], NodeProcess.newData("imported"), List.of());
+                NodeProcess.withConfiguration(yaml),
+                "imported",
+                localPort,
+                ports[2],
+                NodeProcess.newData("imported"),
+                List.of());
     }
 
     private Map<String, Object> observe(int hubPort) throws Exception {

@@ -147,6 +147,16 @@ class MosquittoDatabaseTest {
         try (Wire kept = resume(Mqtt.V5, "own-sleeper")) {
             kept.quiet();
         }
+
+        assertThat(covey(2, "import", file, "--exclude", "*-bulk")).containsPattern("sessions +0 +2 +1 +0");
+        Waiting.untilDone(
+                "the client is offline",
+                () -> assertThat(node.isAway("own-sleeper")).isTrue());
+        node.delete("/api/v1/sessions/own-sleeper");
+        assertThat(covey(0, "import", file, "--exclude", "*-bulk")).containsPattern("sessions +1 +2 +0 +0");
+        try (Wire imported = resume(Mqtt.V5, "own-sleeper")) {
+            imported.receive("own/sleeper/\u00E4", "first", 1);
+        }
     }
 
     @Test

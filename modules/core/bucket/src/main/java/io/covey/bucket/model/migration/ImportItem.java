@@ -49,6 +49,14 @@ public sealed interface ImportItem {
         }
     }
 
+    /** Stands for an item that the sender has rejected, so that a later run does not take it for stored. */
+    record Skipped() implements ImportItem {
+        @Override
+        public List<SpilledEntry> entries() {
+            return List.of();
+        }
+    }
+
     static void write(ImportItem item, ByteWriter out) {
         switch (item) {
             case Session session -> {
@@ -62,6 +70,7 @@ public sealed interface ImportItem {
             case Queue queue -> writeEntries(queue, out.u8(2).string(queue.clientId));
             case Retained retained -> retained.message.write(out.u8(3));
             case Marker _ -> out.u8(4);
+            case Skipped _ -> out.u8(5);
         }
     }
 
@@ -84,7 +93,8 @@ public sealed interface ImportItem {
             case 2 -> new Queue(in.string(), ListCodec.read(in, SpilledEntry::read));
             case 3 -> new Retained(Message.read(in));
             case 4 -> new Marker();
-            default -> throw new UnknownFormatException("an imported item", tag, 4);
+            case 5 -> new Skipped();
+            default -> throw new UnknownFormatException("an imported item", tag, 5);
         };
     }
 }

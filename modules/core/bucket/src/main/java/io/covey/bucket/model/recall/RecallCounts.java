@@ -12,7 +12,8 @@ import io.covey.protocol.ByteWriter;
  * @param sent the messages that were sent and are not acknowledged yet
  * @param newer the messages that were published after {@link RecallSelector#untilMillis}
  * @param delayedKept the delayed messages that stay, because only some sessions are selected
- * @param skipped the messages that stay because they are between two buckets, or because the memory is full
+ * @param skipped the messages that stay because they are between two buckets or deferred, or because the memory
+ *     is full
  */
 public record RecallCounts(long queued, long delayed, long sent, long newer, long delayedKept, long skipped) {
     public static final RecallCounts NONE = new RecallCounts(0, 0, 0, 0, 0, 0);

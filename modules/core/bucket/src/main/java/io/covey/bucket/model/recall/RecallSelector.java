@@ -43,6 +43,13 @@ public record RecallSelector(String id, String filter, String tenant, long until
                         : TopicFilters.matches(filter, message.topic()));
     }
 
+    /** Returns whether any message of a tenant can match. */
+    public boolean mayMatchIn(Namespace namespace) {
+        return filter.isEmpty()
+                ? namespace.tenant().equals(tenant)
+                : namespace.prefixes().stream().anyMatch(prefix -> TopicFilters.overlap(filter, prefix + "#"));
+    }
+
     public ByteWriter write(ByteWriter out) {
         return out.string(id).string(filter).string(tenant).i64(untilMillis);
     }

@@ -288,7 +288,7 @@ const messages = {
   'recall.newer': '{n} 条较新的消息未撤回。如需包含，请再次撤回。',
   'recall.preview': '预览',
   'recall.sent': '已发送但尚未确认：{n}',
-  'recall.skipped': '{n} 条消息因正在发布、移动或内存已满而未撤回。请再次撤回。',
+  'recall.skipped': '{n} 条消息因正在发布、移动、被租户配额暂缓或内存已满而未撤回。请再次撤回。',
   'recall.tenant': '租户',
   'recall.title': '撤回消息',
   'diagnosis.checksPerformed': '检查过程',

@@ -289,7 +289,7 @@ const messages = {
   'recall.newer': '{n} newer {n|message is|messages are} not recalled. Repeat the recall to include them.',
   'recall.preview': 'Preview',
   'recall.sent': 'Already sent and not yet acknowledged: {n}',
-  'recall.skipped': '{n} {n|message is|messages are} not recalled, because of a concurrent publish or move, or because the memory is full. Repeat the recall.',
+  'recall.skipped': '{n} {n|message is|messages are} not recalled, because of a concurrent publish or move, a deferral for a tenant, or because the memory is full. Repeat the recall.',
   'recall.tenant': 'Tenant',
   'recall.title': 'Recall messages',
   'diagnosis.checksPerformed': 'Checks performed',
