@@ -6,6 +6,7 @@ import io.covey.bucket.batch.ReorderBuffer;
 import io.covey.bucket.batch.ReplicaPosition;
 import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.bucket.chunk.Chunk;
+import io.covey.local.SpillHost;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -27,7 +28,7 @@ public final class PendingReplica {
     private final Queue<AppliedBatch> unapplied = new ConcurrentLinkedQueue<>();
     private final AtomicLong unappliedBytes = new AtomicLong();
     private Consumer<List<Chunk>> chunkStore = chunks -> {};
-    private boolean mayHaveChunks = true;
+    private SpillHost.@Nullable OnDisk onDisk;
 
     // Guarded by this object.
     private Supplier<Bucket> bucket;
@@ -64,9 +65,9 @@ public final class PendingReplica {
         return reorderBuffer;
     }
 
-    /** Returns false if the replica certainly has no messages on disk. Only its bucket can name the others. */
-    public boolean mayHaveChunks() {
-        return mayHaveChunks;
+    /** Returns what the owner had on disk when this replica last fetched a tail, or null if that is unknown. */
+    public SpillHost.@Nullable OnDisk onDisk() {
+        return onDisk;
     }
 
     /** Returns the estimated size of the batches that wait for the bucket. */
@@ -81,7 +82,6 @@ public final class PendingReplica {
      */
     public void add(AppliedBatch next, Consumer<List<Chunk>> chunks) {
         chunkStore = chunks;
-        mayHaveChunks |= next.step().spill() != null;
         position.advance(next.batch(), next.step());
         unappliedBytes.addAndGet(next.sizeBytes());
         unapplied.add(next);
@@ -93,7 +93,7 @@ public final class PendingReplica {
      */
     public synchronized void adopt(ReplicaCodec.Tail tail) {
         ReplicaPosition owners = tail.position();
-        mayHaveChunks = tail.mayHaveChunks();
+        onDisk = tail.onDisk() == null ? onDisk : tail.onDisk();
         if (owners == null) {
             build(null);
         }

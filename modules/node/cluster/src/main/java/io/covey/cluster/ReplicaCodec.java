@@ -4,7 +4,9 @@ import io.covey.bucket.Bucket;
 import io.covey.bucket.batch.AppliedBatch;
 import io.covey.bucket.batch.ReplicaPosition;
 import io.covey.bucket.batch.ReplicaVersion;
+import io.covey.bucket.chunk.ChunkRanges;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.local.SpillHost;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ListCodec;
 import io.covey.protocol.PayloadReferences;
@@ -27,14 +29,14 @@ public final class ReplicaCodec {
      * The batches that bring a copy of a partition to the state {@code end}.
      *
      * @param position the owner's position in that state; null from Covey 0.5
-     * @param mayHaveChunks false if the bucket has no messages on disk in that state
+     * @param onDisk the bucket's messages on disk in that state; null in a migration, and from Covey 0.5
      */
     public record Tail(
             int partition,
             ReplicaVersion end,
             List<AppliedBatch> batches,
             @Nullable ReplicaPosition position,
-            boolean mayHaveChunks) {}
+            SpillHost.@Nullable OnDisk onDisk) {}
 
     /** A snapshot, and what a backup needs to confirm the batches that follow it. */
     public record Positioned(ReplicaPosition position, EncodedSnapshot snapshot) {
@@ -81,14 +83,17 @@ public final class ReplicaCodec {
                 position, new EncodedSnapshot(position.version(), bytes, bytes.length - in.remaining(), bucketBytes));
     }
 
-    public static SplicedBytes tail(int partition, ReplicaTail.Batches batches, Bucket bucket) {
+    public static SplicedBytes tail(int partition, ReplicaTail.Batches batches, Bucket bucket, boolean describesDisk) {
         ReplicaPosition end = bucket.position();
         SplicedBytes bytes = new SplicedBytes(HEAD_CAPACITY);
         end.version().write(bytes.writer().u8(TAIL).varInt(partition));
         bytes.writer().varInt(batches.count());
         bytes.append(batches.bytes());
         end.write(bytes.writer());
-        bytes.writer().bool(bucket.spilled().messages() > 0);
+        if (describesDisk) {
+            bucket.spilled().referenced().write(bytes.writer());
+            bytes.writer().varLong(bucket.spilled().diskBytes());
+        }
         return bytes;
     }
 
@@ -99,6 +104,6 @@ public final class ReplicaCodec {
                 ReplicaVersion.read(in),
                 ListCodec.read(in, AppliedBatch::read),
                 in.remaining() > 0 ? ReplicaPosition.read(in) : null,
-                in.remaining() == 0 || in.bool());
+                in.remaining() > 0 ? new SpillHost.OnDisk(ChunkRanges.read(in), in.varLong()) : null);
     }
 }

@@ -30,6 +30,12 @@ public final class SpareReplicas {
         return spare == null ? null : spare.replica.get();
     }
 
+    /** Like {@link #take}, but keeps the replica. */
+    public @Nullable RecoveredReplica peek(int partition) {
+        Spare spare = spares.get(partition);
+        return spare == null ? null : spare.replica.get();
+    }
+
     /** Drops all buckets, because this member gets no further partitions. */
     public void clear() {
         spares.clear();

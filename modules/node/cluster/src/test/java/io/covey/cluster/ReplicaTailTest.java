@@ -69,7 +69,7 @@ class ReplicaTailTest {
     }
 
     private void assertContinues(int first) {
-        byte[] sent = ReplicaCodec.tail(0, from(first), bucket).toByteArray();
+        byte[] sent = ReplicaCodec.tail(0, from(first), bucket, true).toByteArray();
         assertThat(ReplicaCodec.readTail(sent).batches())
                 .extracting(AppliedBatch::step)
                 .isEqualTo(applied.stream().skip(first).map(AppliedBatch::step).toList());

@@ -1,15 +1,20 @@
 package io.covey.local;
 
 import io.covey.bucket.Bucket;
+import io.covey.bucket.chunk.ChunkRanges;
 import io.covey.storage.chunk.ChunkSupplier;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** What {@link QueueSpill} needs from the component that hosts a node's buckets. Thread-safe. */
 public interface SpillHost {
     /** A bucket on this node, and whether this node owns it. */
     record Replica(Bucket bucket, boolean owned) {}
+
+    /** The messages that an owner's bucket has on disk, and their size. */
+    record OnDisk(ChunkRanges referenced, long bytes) {}
 
     /** A task that receives null if this node has no replica. */
     interface ReplicaTask<T> {
@@ -19,8 +24,11 @@ public interface SpillHost {
     /** Runs a task on the partition's thread, once its replica is decoded. */
     <T> CompletableFuture<T> onReplica(int partition, ReplicaTask<T> task);
 
-    /** Returns whether {@link #onReplica} would wait for the decoding of a replica that has no messages on disk. */
-    default CompletableFuture<Boolean> isUndecodedWithoutChunks(int partition) {
+    /**
+     * Tests a replica that is not decoded yet, on the partition's thread. Returns false if it is decoded, or if its
+     * owner has not described it.
+     */
+    default CompletableFuture<Boolean> testUndecoded(int partition, Predicate<OnDisk> test) {
         return CompletableFuture.completedFuture(false);
     }
 

@@ -287,9 +287,10 @@ final class SpillMaintenance {
         boolean current = true;
         for (int i = 0; i < partitions.size(); i++) {
             int partition = i;
-            // Such a replica lacks nothing and takes no disk space, but counts towards the memory only once decoded.
-            Boolean isSkipped =
-                    spaces.isInMemory() ? Boolean.FALSE : QueueScanner.await(host.isUndecodedWithoutChunks(partition));
+            // The size of a replica in memory is known only once it is decoded.
+            Boolean isSkipped = spaces.isInMemory()
+                    ? Boolean.FALSE
+                    : QueueScanner.await(host.testUndecoded(partition, partitions.get(partition)::compareUndecoded));
             current &=
                     isSkipped != null && (isSkipped || on(partition, replica -> compare(partition, replica)) != null);
         }

@@ -88,6 +88,19 @@ final class SpilledPartition {
         return true;
     }
 
+    /**
+     * Compares a replica that is not decoded yet with its owner's description, and returns whether it lacks nothing. The
+     * batches that it has logged since then yield their own chunks. Runs on the partition's thread.
+     */
+    boolean compareUndecoded(SpillHost.OnDisk described) {
+        if (!chunks.lacking(described.referenced()).isEmpty()) {
+            return false;
+        }
+        inlineBytes = described.bytes();
+        publish(NONE, NONE);
+        return true;
+    }
+
     /** Repeats the comparison if anything has changed, and deletes garbage that is due. Runs on the partition's thread. */
     void compare(SpillHost.@Nullable Replica replica) {
         present = replica != null;

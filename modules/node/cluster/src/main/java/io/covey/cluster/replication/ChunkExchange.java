@@ -28,6 +28,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Connects a member's spilled queues to its partition threads and to the other members' disks. Thread-safe. */
@@ -128,7 +129,7 @@ public final class ChunkExchange implements SpillHost {
     }
 
     @Override
-    public CompletableFuture<Boolean> isUndecodedWithoutChunks(int partition) {
+    public CompletableFuture<Boolean> testUndecoded(int partition, Predicate<OnDisk> test) {
         PartitionLocator locator = host.locator();
         if (locator == null) {
             return CompletableFuture.completedFuture(false);
@@ -137,7 +138,8 @@ public final class ChunkExchange implements SpillHost {
                 () -> {
                     BucketHolder holder = locator.holder(partition);
                     PendingReplica pending = holder == null ? null : holder.pending();
-                    return pending != null && !pending.mayHaveChunks();
+                    OnDisk described = pending == null ? null : pending.onDisk();
+                    return described != null && test.test(described);
                 },
                 job -> locator.member().onPartitionThread(partition, job));
     }

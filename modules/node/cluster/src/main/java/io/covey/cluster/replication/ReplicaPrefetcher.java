@@ -142,7 +142,9 @@ final class ReplicaPrefetcher {
             if (forBackup) {
                 prepareAhead(locator.member(), partition);
             }
-            Fetched copy = begun == null ? first(session) : begun.get().orElse(null);
+            Fetched copy = begun == null || begun.isCompletedExceptionally()
+                    ? first(session)
+                    : begun.get().orElse(null);
             if (copy != null) {
                 catchUp(session, copy, forBackup);
             }
@@ -221,9 +223,12 @@ final class ReplicaPrefetcher {
 
     /** Returns a recent copy, or null if the owner sends the bucket with the migration. */
     private @Nullable Fetched first(Session session) throws ExecutionException, InterruptedException, TimeoutException {
-        RecoveredReplica onDisk = host.storage().spares().take(session.partition);
+        RecoveredReplica onDisk = host.storage().spares().peek(session.partition);
         ReplicaVersion recovered = onDisk == null ? null : onDisk.version();
-        byte[] bytes = fetchAfter(session, recovered);
+        byte[] bytes = fetchAfter(session, recovered); // after a failure, the next attempt still has the spare
+        if (host.storage().spares().take(session.partition) != onDisk) {
+            throw new IllegalStateException("the replica from this node's disk is no longer available");
+        }
         Consumer<List<Chunk>> chunks = host.spill().store().of(session.partition)::add;
         if (onDisk != null && recovered != null && ReplicaCodec.isTail(bytes)) {
             PendingReplica replica = new PendingReplica(

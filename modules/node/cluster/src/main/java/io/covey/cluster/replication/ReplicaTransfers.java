@@ -141,8 +141,9 @@ public final class ReplicaTransfers {
                 locator == null || partition < 0 ? null : locator.member().migrationDestination(partition);
         boolean migrating = destination != null;
         ReplicaTails.Offer offer = migrating ? tails.takeOffer(partition) : null;
-        SplicedBytes tail =
-                offer != null && offer.destination().equals(destination) ? tail(partition, bucket, offer.copy()) : null;
+        SplicedBytes tail = offer != null && offer.destination().equals(destination)
+                ? tail(partition, bucket, offer.copy(), false)
+                : null;
         // Hazelcast removes the destination's replica first, so a stream that broke off would leave it without one.
         boolean streams = migrating
                 && host.chunkExchange().replicas(Objects.requireNonNull(locator).member(), partition).stream()
@@ -158,9 +159,9 @@ public final class ReplicaTransfers {
         return streamed.offer(snapshot);
     }
 
-    private @Nullable SplicedBytes tail(int partition, Bucket bucket, ReplicaVersion from) {
+    private @Nullable SplicedBytes tail(int partition, Bucket bucket, ReplicaVersion from, boolean describesDisk) {
         ReplicaTail.Batches batches = tails.of(partition).between(from, bucket.replicaVersion());
-        return batches == null ? null : ReplicaCodec.tail(partition, batches, bucket);
+        return batches == null ? null : ReplicaCodec.tail(partition, batches, bucket, describesDisk);
     }
 
     private SplicedBytes streamIfLarge(SplicedBytes tail) {
@@ -202,7 +203,7 @@ public final class ReplicaTransfers {
             }
             holder.setPartition(partition);
             tails.expectMigration(partition);
-            SplicedBytes tail = copy == null ? null : tail(partition, bucket, copy);
+            SplicedBytes tail = copy == null ? null : tail(partition, bucket, copy, true);
             if (tail != null) {
                 return streamIfLarge(tail).toByteArray();
             }

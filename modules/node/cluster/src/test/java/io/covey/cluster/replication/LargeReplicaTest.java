@@ -252,7 +252,16 @@ class LargeReplicaTest {
         spill = new SpillSettings(true, 64 << 20, 128 << 10, 0, 1L << 30, false, 100);
         startWithFleet();
         TestMember killed = TestMember.byAge(members).get(2);
-        appendToAll();
+        appendUntilSpilled(1);
+        killed.await(() -> PartitionHost.of(Replicas.hazelcast(killed))
+                        .spill()
+                        .store()
+                        .of(1)
+                        .isSpillWritten()
+                && PartitionHost.of(Replicas.hazelcast(killed))
+                        .chunkExchange()
+                        .isComplete(1)
+                        .join());
         crash(killed);
         TestMember.atRest(members);
         meanwhile.run();
@@ -261,6 +270,18 @@ class LargeReplicaTest {
         members.add(restarted);
         restarted.await(() -> restarted.node.replicasReceived(Kind.TAIL) >= TestMember.PARTITIONS);
         return restarted;
+    }
+
+    private void appendUntilSpilled(int partition) {
+        sender.await(() -> {
+            sender.confirm(
+                    partition,
+                    IntStream.range(0, 20)
+                            .mapToObj(i -> TestCluster.append("t/a", "x".repeat(1_000)))
+                            .toArray(Command[]::new));
+            appended[partition] += 20;
+            return Replicas.of(members, partition, 0, bucket -> bucket.spilled().messages() > 0);
+        });
     }
 
     private static boolean isPending(TestMember member, int partition) {
@@ -396,17 +417,13 @@ class LargeReplicaTest {
     }
 
     @Test
-    void aReturnedReplicaWithMessagesOnDiskIsDecodedBeforeItCountsAsComplete() {
-        TestMember restarted = rejoinUndecoded(() -> sender.await(() -> {
-            sender.confirm(0, TestCluster.append("t/a", "x".repeat(1_000)));
-            appended[0]++;
-            return Replicas.of(members, 0, 0, bucket -> bucket.spilled().messages() > 0);
-        }));
+    void aReturnedReplicaThatHasMissedASpillIsDecodedBeforeItCountsAsComplete() throws InterruptedException {
+        TestMember restarted = rejoinUndecoded(() -> appendUntilSpilled(0));
         ChunkExchange exchange = PartitionHost.of(Replicas.hazelcast(restarted)).chunkExchange();
 
-        assertThat(isPending(restarted, 0)).isTrue();
-        assertThat(exchange.isUndecodedWithoutChunks(0).join()).isFalse();
-        assertThat(exchange.isUndecodedWithoutChunks(1).join()).isTrue();
+        assertThat(restarted.node.spill().refresh())
+                .as("known without decoding")
+                .isFalse();
         mayBuild.complete(null);
         sender.await(() -> sender.node.stopSafety().blocker().isEmpty());
         assertThat(exchange.isComplete(0).join()).isTrue();
@@ -485,7 +502,7 @@ class LargeReplicaTest {
         ReplicaTransfers transfers =
                 PartitionHost.of(Replicas.hazelcast(members.get(0))).replicas();
         byte[] tail = ReplicaCodec.tail(
-                        0, new ReplicaTail.Batches(0, new SplicedBytes(16)), new Bucket(BucketLimits.DEFAULT))
+                        0, new ReplicaTail.Batches(0, new SplicedBytes(16)), new Bucket(BucketLimits.DEFAULT), false)
                 .toByteArray();
 
         assertThatThrownBy(() -> transfers.decode(tail)).hasMessageContaining("copy does not match");
