@@ -168,7 +168,7 @@ final class BroadcastDevice extends SimulatedReceiver {
     }
 
     @Override
-    boolean isIdle() {
+    public boolean isIdle() {
         return isConnected()
                 && isSubscribed()
                 && !visiting

@@ -285,7 +285,7 @@ public final class SimulatedBroadcasts implements SimulatedFeature {
         }
 
         @Override
-        boolean isIdle() {
+        public boolean isIdle() {
             return isStopped() && inFlight == null;
         }
     }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
     /** The Session Expiry Interval of a session that never expires. */
-    static final long NEVER_EXPIRES = 0xFFFF_FFFFL;
+    protected static final long NEVER_EXPIRES = 0xFFFF_FFFFL;
 
     private static final long CONNACK_LIMIT_MICROS = 4_000_000;
     private static final long RETRY_MICROS = 300_000;
@@ -60,9 +60,9 @@ public abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
      * The session options of a CONNECT. Before MQTT 5.0 there is no expiry: a clean session ends with the connection,
      * and any other never expires.
      */
-    record SessionOptions(boolean cleanStart, long expirySeconds, Connect.@Nullable Will will) {
-        static final SessionOptions PERSISTENT = new SessionOptions(false, NEVER_EXPIRES, null);
-        static final SessionOptions TRANSIENT = new SessionOptions(true, 0, null);
+    public record SessionOptions(boolean cleanStart, long expirySeconds, Connect.@Nullable Will will) {
+        public static final SessionOptions PERSISTENT = new SessionOptions(false, NEVER_EXPIRES, null);
+        public static final SessionOptions TRANSIENT = new SessionOptions(true, 0, null);
     }
 
     /** A half-open connection: abandoned by the client, but possibly still open for its node. */
@@ -97,11 +97,11 @@ public abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
     /** When the client sent the outstanding PINGREQ. */
     private long pingSentMicros = History.NEVER;
 
-    SimulatedClient(Environment world, String id, boolean needsV5) {
+    protected SimulatedClient(Environment world, String id, boolean needsV5) {
         this(world, id, needsV5 || world.events().chance(0.5) ? ProtocolVersion.V5 : ProtocolVersion.V3_1_1);
     }
 
-    SimulatedClient(Environment world, String id, ProtocolVersion version) {
+    protected SimulatedClient(Environment world, String id, ProtocolVersion version) {
         this.events = world.events();
         this.history = world.history();
         this.nodes = world.nodes();
@@ -120,7 +120,7 @@ public abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
         return SessionOptions.PERSISTENT;
     }
 
-    boolean isConnected() {
+    public boolean isConnected() {
         return connected;
     }
 
@@ -135,11 +135,11 @@ public abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
     }
 
     /** Stops the client from starting new activity. */
-    void stop() {
+    public void stop() {
         stopped = true;
     }
 
-    boolean isStopped() {
+    public boolean isStopped() {
         return stopped;
     }
 
@@ -156,7 +156,7 @@ public abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
         return Objects.requireNonNull(peer);
     }
 
-    void connect() {
+    public void connect() {
         if (offline || socket != null) {
             return;
         }
@@ -207,7 +207,7 @@ public abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
     }
 
     /** Aborts the connection and reconnects after a random delay. */
-    void drop() {
+    public void drop() {
         SimulatedSocket current = socket;
         if (current != null) {
             current.abort();
@@ -234,7 +234,7 @@ public abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
     }
 
     /** Aborts the connection and reconnects after the given time. */
-    void disconnectFor(long micros) {
+    public void disconnectFor(long micros) {
         offline = true;
         drop();
         events.after(micros, () -> {
@@ -252,7 +252,7 @@ public abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
     }
 
     /** Sends DISCONNECT and waits until the node closes the connection. */
-    void disconnect(ReasonCode reason) {
+    protected void disconnect(ReasonCode reason) {
         send(new Disconnect(reason, Properties.EMPTY));
     }
 
@@ -357,5 +357,5 @@ public abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
     protected void pong() {}
 
     /** Returns whether the client has no pending work. */
-    abstract boolean isIdle();
+    public abstract boolean isIdle();
 }

@@ -164,7 +164,7 @@ final class SimulatedDeferral {
         }
 
         @Override
-        boolean isIdle() {
+        public boolean isIdle() {
             return isConnected() && inFlight.isEmpty();
         }
     }
@@ -229,7 +229,7 @@ final class SimulatedDeferral {
         }
 
         @Override
-        boolean isIdle() {
+        public boolean isIdle() {
             return isConnected() && unreleased.isEmpty();
         }
     }

@@ -143,7 +143,7 @@ final class SimulatedDevice extends SimulatedReceiver {
     }
 
     @Override
-    boolean isIdle() {
+    public boolean isIdle() {
         return isConnected() && pubAcks == PUBLISHES;
     }
 }

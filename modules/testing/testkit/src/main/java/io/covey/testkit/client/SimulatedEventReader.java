@@ -102,7 +102,7 @@ public final class SimulatedEventReader extends SimulatedReceiver {
     }
 
     @Override
-    boolean isIdle() {
+    public boolean isIdle() {
         return !awaitsRelease();
     }
 }

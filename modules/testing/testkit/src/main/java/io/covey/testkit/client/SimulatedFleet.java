@@ -157,7 +157,7 @@ public final class SimulatedFleet implements SimulatedFeature {
         }
 
         @Override
-        boolean isIdle() {
+        public boolean isIdle() {
             return waiting.isEmpty();
         }
     }
@@ -192,7 +192,7 @@ public final class SimulatedFleet implements SimulatedFeature {
         }
 
         @Override
-        boolean isIdle() {
+        public boolean isIdle() {
             return received == COMMANDS;
         }
     }

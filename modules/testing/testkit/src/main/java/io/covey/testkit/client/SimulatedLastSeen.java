@@ -75,7 +75,7 @@ public final class SimulatedLastSeen implements SimulatedFeature {
         protected void packet(ControlPacket packet) {}
 
         @Override
-        boolean isIdle() {
+        public boolean isIdle() {
             return verified;
         }
 

@@ -99,7 +99,7 @@ final class SimulatedNeighbour extends SimulatedClient {
     }
 
     @Override
-    boolean isIdle() {
+    public boolean isIdle() {
         return isGone() || (isConnected() && subscribed);
     }
 }

@@ -168,7 +168,7 @@ final class SimulatedPublisher extends SimulatedClient {
     }
 
     @Override
-    boolean isIdle() {
+    public boolean isIdle() {
         return pending.isEmpty();
     }
 }

@@ -294,7 +294,7 @@ public final class SimulatedReceipts implements SimulatedFeature {
         }
 
         @Override
-        boolean isIdle() {
+        public boolean isIdle() {
             return isStopped() && inFlight == null;
         }
     }
@@ -367,7 +367,7 @@ public final class SimulatedReceipts implements SimulatedFeature {
         }
 
         @Override
-        boolean isIdle() {
+        public boolean isIdle() {
             return isStopped() && inFlight == null;
         }
     }
@@ -413,7 +413,7 @@ public final class SimulatedReceipts implements SimulatedFeature {
         }
 
         @Override
-        boolean isIdle() {
+        public boolean isIdle() {
             return isConnected() && !awaitsRelease();
         }
     }

@@ -155,7 +155,7 @@ final class SimulatedRetainedReader extends SimulatedReceiver {
     }
 
     @Override
-    boolean isIdle() {
+    public boolean isIdle() {
         return hasReadLast;
     }
 }

@@ -116,7 +116,7 @@ class SimulatedSubscriber extends SimulatedReceiver {
     }
 
     @Override
-    void stop() {
+    public void stop() {
         super.stop();
         if (state == State.OFF) {
             subscribe();
@@ -252,7 +252,7 @@ class SimulatedSubscriber extends SimulatedReceiver {
     }
 
     @Override
-    boolean isIdle() {
+    public boolean isIdle() {
         return !awaitsRelease();
     }
 }

@@ -133,7 +133,7 @@ final class SimulatedWillClient extends SimulatedClient {
     }
 
     @Override
-    void stop() {
+    public void stop() {
         super.stop();
         disconnectPermanently();
         TrackedWill waiting = pending;
@@ -176,7 +176,7 @@ final class SimulatedWillClient extends SimulatedClient {
     }
 
     @Override
-    boolean isIdle() {
+    public boolean isIdle() {
         return true;
     }
 }

@@ -130,7 +130,7 @@ final class SimulatedWorker extends SimulatedSubscriber {
 
     /** Ends the disruptions. A dispensable member stays without its read right, or may go offline permanently. */
     @Override
-    void stop() {
+    public void stop() {
         super.stop();
         if (!dispensable) {
             setMayRead(true);

@@ -114,7 +114,7 @@ final class TenantClient extends SimulatedClient {
     }
 
     @Override
-    boolean isIdle() {
+    public boolean isIdle() {
         return isConnected() && subscribed && inFlight == null;
     }
 }

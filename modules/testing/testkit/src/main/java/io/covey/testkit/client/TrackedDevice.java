@@ -112,7 +112,7 @@ final class TrackedDevice extends SimulatedClient {
     }
 
     @Override
-    boolean isIdle() {
+    public boolean isIdle() {
         return isConnected() && !visiting;
     }
 }

@@ -1,4 +1,4 @@
-package io.covey.testkit.client;
+package io.covey.testkit.jobs;
 
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
@@ -6,6 +6,7 @@ import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.ControlPacket;
 import io.covey.protocol.packet.PubAck;
 import io.covey.protocol.packet.Publish;
+import io.covey.testkit.client.SimulatedClient;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -76,7 +77,7 @@ final class JobPublisher extends SimulatedClient {
     }
 
     @Override
-    boolean isIdle() {
+    public boolean isIdle() {
         return isConnected() && inFlight.isEmpty();
     }
 }

@@ -1,4 +1,4 @@
-package io.covey.testkit.client;
+package io.covey.testkit.jobs;
 
 import io.covey.broker.Node;
 import io.covey.broker.declared.DeclaredGroup;
@@ -15,6 +15,8 @@ import io.covey.bucket.rewind.HistoryStatus;
 import io.covey.bucket.rewind.Rewind;
 import io.covey.protocol.packet.Publish;
 import io.covey.testkit.check.History.InvariantViolated;
+import io.covey.testkit.client.SimulatedClient;
+import io.covey.testkit.client.SimulatedFeature;
 import io.covey.testkit.scenario.Tampering;
 import io.covey.testkit.time.EventQueue;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package io.covey.testkit.client;
+package io.covey.testkit.jobs;
 
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
@@ -9,6 +9,7 @@ import io.covey.protocol.packet.Publish;
 import io.covey.protocol.packet.SubAck;
 import io.covey.protocol.packet.Subscribe;
 import io.covey.protocol.packet.SubscriptionRequest;
+import io.covey.testkit.client.SimulatedClient;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Function;
@@ -119,7 +120,7 @@ final class JobWorker extends SimulatedClient {
     }
 
     @Override
-    boolean isIdle() {
+    public boolean isIdle() {
         return isConnected() && subscribed;
     }
 }

@@ -1,4 +1,4 @@
-package io.covey.testkit.client;
+package io.covey.testkit.jobs;
 
 import io.covey.broker.Node;
 import io.covey.broker.declared.DeclaredGroup;
@@ -18,7 +18,9 @@ import io.covey.bucket.model.SharedStrategy;
 import io.covey.protocol.UserProperty;
 import io.covey.protocol.packet.Publish;
 import io.covey.testkit.check.History.InvariantViolated;
-import io.covey.testkit.client.JobWorker.Outcome;
+import io.covey.testkit.client.SimulatedClient;
+import io.covey.testkit.client.SimulatedFeature;
+import io.covey.testkit.jobs.JobWorker.Outcome;
 import io.covey.testkit.scenario.Tampering;
 import io.covey.testkit.time.EventQueue;
 import java.nio.charset.StandardCharsets;
