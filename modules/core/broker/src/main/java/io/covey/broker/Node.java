@@ -73,6 +73,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
@@ -324,10 +325,15 @@ public final class Node {
         eachShard(shard -> waits.accept(shard.waits(clientId, topic)));
     }
 
-    /** Sets the configured declarations of groups by {@code $share/name/filter}. Thread-safe. */
+    /** Like {@link #declareGroups(Map, Set)}, for a configuration that sets no history to 0. */
     public void declareGroups(Map<String, GroupDeclaration> byFilter) {
+        declareGroups(byFilter, Set.of());
+    }
+
+    /** Sets the configured declarations of groups: see {@link DeclaredGroups#configure}. Thread-safe. */
+    public void declareGroups(Map<String, GroupDeclaration> byFilter, Set<String> historyDisabled) {
         eachShard(shard -> shard.shared.setDeclared(byFilter));
-        declaredGroups().configure(byFilter);
+        declaredGroups().configure(byFilter, historyDisabled);
     }
 
     /** Returns this incarnation's access to the declared groups. Thread-safe. */

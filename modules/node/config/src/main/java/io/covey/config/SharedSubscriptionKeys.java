@@ -128,7 +128,7 @@ public final class SharedSubscriptionKeys {
 
         public static final Key<Duration> HISTORY = KEYS.define("groups.*.history")
                 .describe(
-                        "how long the group keeps its messages, so that it can be rewound; 0: no history, which deletes an existing one")
+                        "how long the group keeps its messages, so that it can be rewound; 0: no history; an explicit 0 deletes an existing one")
                 .reloadable()
                 .duration(Unit.SECONDS, 0, 0, 315_360_000);
 

@@ -132,8 +132,11 @@ public final class GroupsApi {
             long expected,
 
             @Doc(
-                    "the messages that members have got; if a complete rewind has fewer than expected, the others had expired or were trimmed")
-            long sent) {}
+                    "the messages that members have got; if a complete rewind has fewer than expected, the others were skipped, had expired or were trimmed")
+            long sent,
+
+            @Doc("the messages that no connected member could receive, because of the ACL or its Maximum Packet Size")
+            long skipped) {}
 
     /** The request of {@link #REWIND}. */
     public record RewindRequest(

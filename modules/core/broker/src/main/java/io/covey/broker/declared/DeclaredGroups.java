@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores this node's configured declarations in the buckets: at its start, after a change, and whenever one is missing.
- * It never removes one by itself, so a node with an outdated file deletes nothing (ADR 0032). The public methods are
- * thread-safe, and their callbacks run on the shard's event loop.
+ * It never removes one, or its history, by itself, so a node with an outdated file deletes nothing (ADR 0032). The public
+ * methods are thread-safe, and their callbacks run on the shard's event loop.
  */
 public final class DeclaredGroups {
 
@@ -50,8 +50,12 @@ public final class DeclaredGroups {
     /** The groups that are stored without their history, because the format version is too low. */
     private final Set<String> awaitingFormat = new TreeSet<>();
 
+    /** The pending groups whose history was removed from the configuration while this node ran. */
+    private final Set<String> historyRemoved = new HashSet<>();
+
     private final List<Waiter> waiters = new ArrayList<>();
     private Map<String, GroupDeclaration> configured = Map.of();
+    private Set<String> historyDisabled = Set.of();
 
     private volatile Consumer<String> warnings = warning -> {};
     private boolean retrying;
@@ -98,16 +102,29 @@ public final class DeclaredGroups {
         warnings = receiver;
     }
 
-    /** Sets the declarations by {@code $share/name/filter}, and stores those that are new or changed. */
-    public void configure(Map<String, GroupDeclaration> byFilter) {
+    /**
+     * Sets the declarations by {@code $share/name/filter}, and stores those that are new or changed. A declaration without
+     * a history deletes the stored one only if the previous call had it, or if it is disabled.
+     *
+     * @param disabled the filters of the groups whose history is explicitly set to 0
+     */
+    public void configure(Map<String, GroupDeclaration> byFilter, Set<String> disabled) {
         loop.submit(() -> {
             pending.retainAll(byFilter.keySet());
+            historyRemoved.retainAll(byFilter.keySet());
             byFilter.forEach((filter, declaration) -> {
-                if (!declaration.equals(configured.get(filter))) {
+                GroupDeclaration before = configured.get(filter);
+                if (!declaration.equals(before) || (disabled.contains(filter) && !historyDisabled.contains(filter))) {
                     pending.add(filter);
+                }
+                if (declaration.history() != null) {
+                    historyRemoved.remove(filter);
+                } else if (before != null && before.history() != null) {
+                    historyRemoved.add(filter);
                 }
             });
             configured = byFilter;
+            historyDisabled = disabled;
             storePending();
             if (!polling) {
                 polling = true;
@@ -207,21 +224,22 @@ public final class DeclaredGroups {
         if (declaration == null || !inFlight.add(filter)) {
             return;
         }
+        boolean deletes = deletesHistory(filter);
         laneOf(filter)
                 .submit(
                         new MaintenanceCommand.Rank(new DeclaredGroupsQuery(), GROUPS_MAX),
                         false,
-                        before -> warnOfReordering(filter, declaration, (Result.Ranked) before));
+                        before -> warnOfChange(filter, declaration, deletes, (Result.Ranked) before));
 
         Result[] result = new Result[1];
         GroupDeclaration supported = keepsHistories() ? declaration : declaration.withHistory(null);
         laneOf(filter)
                 .submit(
-                        new DeclarationCommand.Declare(
-                                filter, supported, spreadAfter, keepsHistories() && declaration.history() == null),
+                        new DeclarationCommand.Declare(filter, supported, spreadAfter, deletes),
                         true,
                         new Lane.RouteWaiter(
-                                confirmed -> result[0] = confirmed, () -> stored(filter, declaration, result[0])));
+                                confirmed -> result[0] = confirmed,
+                                () -> stored(filter, declaration, deletes, result[0])));
         if (!supported.equals(declaration) && awaitingFormat.add(filter)) {
             warnings.accept("group " + declaration.name() + " keeps no history until the cluster has format version "
                     + FormatVersion.GROUP_HISTORY + "; finish the upgrade");
@@ -232,7 +250,11 @@ public final class DeclaredGroups {
         return status.hasFormat(FormatVersion.GROUP_HISTORY);
     }
 
-    private void warnOfReordering(String filter, GroupDeclaration next, Result.Ranked before) {
+    private boolean deletesHistory(String filter) {
+        return keepsHistories() && (historyDisabled.contains(filter) || historyRemoved.contains(filter));
+    }
+
+    private void warnOfChange(String filter, GroupDeclaration next, boolean deletesHistory, Result.Ranked before) {
         for (Object each : before.first()) {
             if (each instanceof DeclaredGroupsQuery.Item item
                     && item.filter().equals(filter)
@@ -241,14 +263,22 @@ public final class DeclaredGroups {
                                 item.declaration(),
                                 item.size().messages() + item.size().lent()))
                         .ifPresent(warnings);
+                if (item.declaration().history() != null && next.history() == null && !deletesHistory) {
+                    warnings.accept("group " + next.name()
+                            + " keeps its history, which this node's configuration lacks;" + " set groups."
+                            + next.name() + ".history as on the other nodes, or to 0 to delete the history");
+                }
             }
         }
     }
 
-    private void stored(String filter, GroupDeclaration sent, @Nullable Result result) {
+    private void stored(String filter, GroupDeclaration sent, boolean deletedHistory, @Nullable Result result) {
         inFlight.remove(filter);
-        if (result instanceof Result.Done && sent.equals(configured.get(filter))) {
+        if (result instanceof Result.Done
+                && sent.equals(configured.get(filter))
+                && deletedHistory == deletesHistory(filter)) {
             pending.remove(filter);
+            historyRemoved.remove(filter);
             isStale = true;
         }
         if (pending.isEmpty()) {

@@ -12,6 +12,7 @@ import io.covey.bucket.batch.Spill;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.QueueLimits;
+import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.SharedPolicy;
 import io.covey.bucket.model.SharedStrategy;
 import io.covey.bucket.rewind.HistoryRange;
@@ -21,7 +22,10 @@ import io.covey.protocol.QoS;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -132,12 +136,132 @@ class GroupRewindTest {
         assertThat(start(ALL)).isEqualTo(Outcome.UNAVAILABLE);
     }
 
+    @Test
+    void aNodeThatStartsWithoutTheHistoryKeepsItUntilItIsSetToZero() {
+        declare(SharedStrategy.ROUND_ROBIN, QueueLimits.BUCKET_DEFAULTS, 1 << 30);
+        consume(jobs(0, 5));
+        assertThat(start(ALL)).isEqualTo(Outcome.DONE);
+        GroupDeclaration older = fixture.list().get(0).declaration().withHistory(null);
+        List<String> warnings = new ArrayList<>();
+        fixture.port().warnWith(warnings::add);
+
+        fixture.groups.node().node.declareGroups(Map.of()); // as at a start
+        fixture.declareAs(older);
+
+        assertThat(status().size().messages()).isEqualTo(5);
+        assertThat(status().isUnfinished()).isTrue();
+
+        fixture.groups.node().node.declareGroups(Map.of(FILTER, older), Set.of(FILTER));
+        fixture.groups.passSeconds(1);
+
+        assertThat(status()).isEqualTo(HistoryStatus.NONE);
+        assertThat(warnings).singleElement().asString().contains("keeps its history", "groups.jobs.history");
+    }
+
+    @Test
+    void aReloadThatRemovesTheHistoryDeletesIt() {
+        declare(SharedStrategy.ROUND_ROBIN, QueueLimits.BUCKET_DEFAULTS, 1 << 30);
+        consume(jobs(0, 5));
+
+        fixture.declareAs(fixture.list().get(0).declaration().withHistory(null));
+
+        assertThat(status()).isEqualTo(HistoryStatus.NONE);
+    }
+
+    /** With a topic for each message, the queue learns of each denial only when the loan returns. */
+    @ParameterizedTest
+    @CsvSource({
+        "ROUND_ROBIN, REFUSE, 1, 1, 0",
+        "ROUND_ROBIN, DROP_NEWEST, 60, 2, 0",
+        "HASH_TOPIC, DROP_OLDEST, 60, 1, 0",
+        "HASH_CLIENT_ID, REFUSE, 60, 1, 20"
+    })
+    void rewoundMessagesThatNoMemberAcceptsAreSkippedAndLeaveTheLimitsToNewOnes(
+            SharedStrategy strategy, QueueOverflow overflow, int topics, int qos, int spreadAfter) {
+        fixture = new DeclaredGroupFixture(spreadAfter);
+        declare(strategy, new QueueLimits(40, 0, 0), overflow, 1 << 30);
+        TestClient device = fixture.groups.connect("device");
+        TestClient buggy = fixture.worker("buggy", 10);
+        for (int i = 0; i < 60; i++) {
+            device.publish("t/old/" + i % topics, "old", QoS.of(qos));
+            fixture.groups.cluster.time.pass(5);
+        }
+        device.publish("t/1", "allowed", QoS.of(qos));
+        fixture.groups.passSeconds(4);
+        assertThat(buggy.payloads()).hasSize(61);
+        buggy.disconnect();
+        for (int i = 0; i < topics; i++) {
+            fixture.groups.denied.add("t/old/" + i);
+        }
+
+        assertThat(start(ALL)).isEqualTo(Outcome.DONE);
+        TestClient restricted = fixture.worker("restricted", 10, qos == 2 ? 3_600 : 0, QoS.of(qos));
+        fixture.groups.passSeconds(8);
+
+        assertThat(fixture.list().get(0).backlog()).isZero();
+        assertThat(status().isUnfinished()).isFalse();
+        assertThat(status().skipped()).isEqualTo(60);
+        assertThat(status().sent()).isEqualTo(1);
+        assertThat(restricted.payloads()).containsExactly("allowed");
+        fixture.publish(jobs(0, 5));
+        fixture.groups.passSeconds(2);
+        assertThat(restricted.payloads()).endsWith(jobs(0, 5).toArray(String[]::new));
+        fixture.groups.assertDrained();
+
+        assertThat(start(new HistoryRange(0, HistoryRange.OPEN_END, "t/1"))).isEqualTo(Outcome.DONE);
+        assertThat(status().skipped()).isZero();
+    }
+
+    @Test
+    void aFirstDeliveryThatReturnsDuringARewindIsNotSkipped() {
+        declare(SharedStrategy.ROUND_ROBIN, QueueLimits.BUCKET_DEFAULTS, 1 << 30);
+        TestClient stuck = fixture.worker("stuck", 1);
+        fixture.publish(List.of("bad"));
+        assertThat(start(ALL)).isEqualTo(Outcome.DONE);
+        stuck.disconnect();
+        fixture.groups.denied.add("t/1");
+
+        fixture.worker("restricted", 10);
+        fixture.groups.passSeconds(3);
+
+        assertThat(status().skipped()).isEqualTo(1);
+        assertThat(fixture.list().get(0).backlog()).isEqualTo(1);
+    }
+
+    @Test
+    void anOrderedGroupReviewsItsSetAsideMessagesOnDiskDuringARewind() {
+        fixture.groups.cluster.buckets.spill = new Spill(0, 512);
+        declare(SharedStrategy.HASH_TOPIC, QueueLimits.BUCKET_DEFAULTS, 1 << 30);
+        fixture.groups.denied.add("t/2");
+        TestClient restricted = fixture.worker("restricted", 10);
+        fixture.publish(jobs(0, 20));
+        TestClient device = fixture.groups.connect("device");
+        for (String job : jobs(20, 60)) {
+            device.publish("t/2", job, QoS.AT_LEAST_ONCE);
+            fixture.groups.cluster.time.pass(5);
+        }
+        fixture.groups.passSeconds(3);
+        restricted.disconnect();
+        fixture.groups.denied.clear();
+
+        assertThat(start(new HistoryRange(0, HistoryRange.OPEN_END, "t/1"))).isEqualTo(Outcome.DONE);
+        TestClient fixed = fixture.worker("fixed", 10);
+        fixture.groups.passSeconds(8);
+
+        assertThat(fixed.payloads()).containsExactlyInAnyOrderElementsOf(jobs(0, 60));
+    }
+
     private void declare(SharedStrategy strategy, QueueLimits limits, long historyBytes) {
+        declare(strategy, limits, null, historyBytes);
+    }
+
+    private void declare(
+            SharedStrategy strategy, QueueLimits limits, @Nullable QueueOverflow overflow, long historyBytes) {
         fixture.declareAs(new GroupDeclaration(
                 "jobs",
                 new SharedPolicy(strategy, 30_000),
                 limits,
-                null,
+                overflow,
                 null,
                 new GroupDeclaration.History(3_600, historyBytes)));
     }

@@ -22,8 +22,8 @@ public sealed interface DeclarationCommand extends Command.SharedBase {
      * Result.Fenced} if the caller must retry, because an earlier group with this filter is being deleted or converted.
      *
      * @param spreadAfter see {@link GroupCommand.Attach#spreadAfter}
-     * @param deletesHistory whether a declaration without a history deletes the existing one. A sender that has not yet
-     *     learnt of {@link FormatVersion#GROUP_HISTORY} omits the history, and must leave it in place
+     * @param deletesHistory whether a declaration without a history deletes the existing one. A sender also omits
+     *     the history if its file is outdated, or it has not yet learnt of {@link FormatVersion#GROUP_HISTORY}
      */
     record Declare(String filter, GroupDeclaration declaration, int spreadAfter, boolean deletesHistory)
             implements DeclarationCommand {

@@ -1,5 +1,6 @@
 package io.covey.bucket.group;
 
+import io.covey.bucket.history.GroupHistory;
 import io.covey.bucket.model.SharedStrategy;
 import io.covey.bucket.queue.EntryRing;
 import io.covey.bucket.queue.QueuedMessage;
@@ -49,7 +50,8 @@ final class Assignment {
     }
 
     /**
-     * Lends messages from the head of a backlog, and sets aside those that no member accepts.
+     * Lends messages from the head of a backlog, and sets aside those that no member accepts, or skips them if they are
+     * rewound.
      *
      * @param lookahead how many messages may be skipped
      * @return whether a message may be waiting for a member that accepts it
@@ -98,8 +100,12 @@ final class Assignment {
     }
 
     private void dropOrSetAside(QueuedMessage entry, GroupBacklog from) {
+        GroupHistory history = queue.history();
         if (from.isExpired(entry, nowMillis)) { // [MQTT-3.3.2-5]
             from.reportExpired(entry.held().message());
+            from.drop(entry);
+        } else if (history != null && Loan.isRewound(entry)) { // set aside, it would count towards the group's limits
+            history.countSkipped();
             from.drop(entry);
         } else {
             queue.setAside().putLast(entry);

@@ -308,7 +308,11 @@ final class GroupQueue implements GroupBacklog.Owner {
 
     @Override
     public int refillCount(long nextBytes) {
-        return abandoned != null || (open && !isRewinding() && loans.mayLend(nextBytes)) ? LOOKAHEAD : 0;
+        return isRewinding() ? 0 : lendableCount(nextBytes);
+    }
+
+    private int lendableCount(long nextBytes) {
+        return abandoned != null || (open && loans.mayLend(nextBytes)) ? LOOKAHEAD : 0;
     }
 
     @Override
@@ -356,7 +360,8 @@ final class GroupQueue implements GroupBacklog.Owner {
 
     /** Puts a returned message at the front of the backlog that it came from. */
     void requeue(Loan loan) {
-        (loan.setAside ? setAside() : front()).putFirst(waiting.markSent(loan.entry()));
+        GroupBacklog ahead = rewound != null && Loan.isRewound(loan.entry()) ? rewound.backlog() : front();
+        (loan.setAside ? setAside() : ahead).putFirst(waiting.markSent(loan.entry()));
         reviewing |= loan.setAside;
     }
 
@@ -579,7 +584,7 @@ final class GroupQueue implements GroupBacklog.Owner {
 
         @Override
         public int refillCount(long nextBytes) {
-            return GroupQueue.this.refillCount(nextBytes);
+            return lendableCount(nextBytes); // also during a rewind, which may be waiting for the review
         }
 
         @Override

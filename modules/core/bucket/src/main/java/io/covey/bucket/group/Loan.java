@@ -21,6 +21,11 @@ final class Loan {
     private static final int[][] SLOTS =
             IntStream.rangeClosed(0, ANY_KEY).mapToObj(slot -> new int[] {slot}).toArray(int[][]::new);
 
+    /** Like {@link #SLOTS}, for the entries of a rewind. A second number marks them, so it spills and replicates with them. */
+    private static final int[][] REWOUND_SLOTS = IntStream.rangeClosed(0, ANY_KEY)
+            .mapToObj(slot -> new int[] {slot, 0})
+            .toArray(int[][]::new);
+
     /** Splits a time into two numbers in the range of a Subscription Identifier. */
     private static final long TIME_RADIX = 1 << 28;
 
@@ -83,19 +88,33 @@ final class Loan {
 
     /** Returns an entry whose age and delivery count start again. A Message Expiry Interval does not. */
     static QueuedMessage restarted(Message old, int slot, long nowMillis) {
-        Message message = new Message(
+        return entryOf(republished(old, nowMillis), slot);
+    }
+
+    /** Returns the copy of a history's entry that a rewind delivers. It is {@link #restarted}. */
+    static QueuedMessage rewound(QueuedMessage kept, long nowMillis) {
+        Message old = kept.held().message();
+        return new QueuedMessage(republished(old, nowMillis), old.qos(), old.retain(), REWOUND_SLOTS[slotOf(kept)]);
+    }
+
+    private static RefCountedMessage republished(Message old, long nowMillis) {
+        return new RefCountedMessage(new Message(
                 old.topic(),
                 old.payload(),
                 old.qos(),
                 old.retain(),
                 old.properties(),
                 nowMillis,
-                old.expiresAtMillis());
-        return entryOf(new RefCountedMessage(message), slot);
+                old.expiresAtMillis()));
+    }
+
+    /** Returns whether an entry is a copy from the history, and no member has failed on it. */
+    static boolean isRewound(QueuedMessage entry) {
+        return entry.subscriptionIds().length == 2;
     }
 
     static boolean hasFailureTime(QueuedMessage entry) {
-        return entry.subscriptionIds().length > 1;
+        return entry.subscriptionIds().length > 2;
     }
 
     /** Returns when the last delivery failed. Requires {@link #hasFailureTime}. */

@@ -51,9 +51,7 @@ final class RewoundMessages implements GroupHistory.Reader, GroupBacklog.Owner {
 
     @Override
     public void requeue(QueuedMessage entry, long nowMillis) {
-        QueuedMessage again = Loan.restarted(entry.held().message(), Loan.slotOf(entry), nowMillis);
-        again.setOrder(entry.order());
-        backlog.add(again);
+        backlog.add(Loan.rewound(entry, nowMillis));
     }
 
     @Override
@@ -61,10 +59,10 @@ final class RewoundMessages implements GroupHistory.Reader, GroupBacklog.Owner {
         return backlog.backlog().size();
     }
 
-    /** Spares returned loans, whose order is 0, because they may be in their first delivery. */
+    /** Spares the returned loans that are in their first delivery. */
     @Override
     public void cancel() {
-        backlog.backlog().removeIf(entry -> entry.order() > 0, backlog::discard);
+        backlog.backlog().removeIf(Loan::isRewound, backlog::discard);
     }
 
     @Override

@@ -60,6 +60,9 @@ public final class GroupHistory {
     private Rewind rewind = Rewind.NONE;
     private HistoryScan rewinding = new HistoryScan(new HistoryWindow(0, 0, 0, ""));
 
+    /** How many messages of the rewind no member has accepted. */
+    private long skipped;
+
     /** Takes the messages of a rewind. */
     public interface Reader {
         /** Returns whether the next messages should be read. */
@@ -158,6 +161,7 @@ public final class GroupHistory {
         if (next.id() > rewind.id()) {
             memory.add(-ownBytes());
             rewind = next;
+            skipped = 0;
             rewinding = scan(next.id(), next.range(), nowMillis);
             memory.add(ownBytes());
             if (next.isCancellation()) {
@@ -185,6 +189,11 @@ public final class GroupHistory {
         stored.backlog().requestRead();
         updateLimits();
         return rewinding.matched() > before;
+    }
+
+    /** Records that the reader has dropped a message of the rewind, because no member accepts it. */
+    public void countSkipped() {
+        skipped++;
     }
 
     /** Starts or continues a count. A complete one is forgotten. */
@@ -270,7 +279,7 @@ public final class GroupHistory {
     }
 
     public HistoryStatus status() {
-        return new HistoryStatus(stored.size(), rewind, rewinding.matched(), reader.unsent(), isRewinding());
+        return new HistoryStatus(stored.size(), rewind, rewinding.matched(), reader.unsent(), skipped, isRewinding());
     }
 
     void delete() {
@@ -280,7 +289,8 @@ public final class GroupHistory {
 
     public void write(QueueEncoder snapshot) {
         ByteWriter out = snapshot.out();
-        rewind.write(out.varLong(otherBytes).varLong(lastStamp).varLong(lentStamp));
+        rewind.write(
+                out.varLong(otherBytes).varLong(lastStamp).varLong(lentStamp).varLong(skipped));
         HistoryScan.write(out, rewinding);
         ListCodec.write(counts, HistoryScan::write, out);
         stored.write(snapshot);
@@ -293,6 +303,7 @@ public final class GroupHistory {
         otherBytes = in.varLong();
         lastStamp = in.varLong();
         lentStamp = in.varLong();
+        skipped = in.varLong();
         rewind = Rewind.read(in);
         rewinding = HistoryScan.read(in);
         counts.addAll(ListCodec.read(in, HistoryScan::read));

@@ -262,7 +262,7 @@ final class CommandSamples extends Samples<Command> {
         add(
                 "history-size",
                 new GroupCommand.Update(
-                        new GroupUpdate.Size(QUEUE, LAYOUT, SIZE, new HistoryStatus(SIZE, rewind, 305, 306, true)),
+                        new GroupUpdate.Size(QUEUE, LAYOUT, SIZE, new HistoryStatus(SIZE, rewind, 305, 306, 307, true)),
                         301));
         add(
                 "history",

@@ -249,6 +249,6 @@ final class ResultSamples extends Samples<Result> {
                                 SIZE,
                                 305,
                                 306,
-                                new HistoryStatus(SIZE, Rewind.NONE, 307, 308, true)))));
+                                new HistoryStatus(SIZE, Rewind.NONE, 307, 308, 309, true)))));
     }
 }

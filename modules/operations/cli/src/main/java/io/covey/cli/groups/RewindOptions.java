@@ -122,11 +122,14 @@ public final class RewindOptions {
         if (rewind == null) {
             return;
         }
-        long missed = rewind.state().equals("complete") ? rewind.expected() - rewind.sent() : 0;
+        long missed = rewind.state().equals("complete") ? rewind.expected() - rewind.sent() - rewind.skipped() : 0;
         System.out.println("last rewind: " + rewind.state() + ", requested at " + seconds(rewind.requestedAt())
                 + (rewind.state().equals("cancelled")
                         ? ""
                         : "; sent " + rewind.sent() + " of " + Effect.describe(Effect.MESSAGES, rewind.expected()))
+                + (rewind.skipped() > 0
+                        ? "; skipped " + rewind.skipped() + " because of the members' ACL or Maximum Packet Size"
+                        : "")
                 + (missed > 0 ? "; the others had expired or were trimmed" : ""));
     }
 

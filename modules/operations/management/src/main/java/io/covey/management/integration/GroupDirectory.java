@@ -1,5 +1,6 @@
 package io.covey.management.integration;
 
+import io.covey.broker.Node;
 import io.covey.broker.declared.DeclaredGroup;
 import io.covey.broker.declared.DeclaredGroups;
 import io.covey.broker.query.QueryPage;
@@ -83,6 +84,15 @@ final class GroupDirectory {
     /** Returns the filters of the configured groups that are not stored after this time. */
     Future<List<String>> whenStored(int millisMax) {
         return call(done -> port().whenStored(millisMax, done));
+    }
+
+    /** Returns whether the last measurement, which follows each stored declaration, found a group without a history. */
+    boolean lacksHistory(String filter) {
+        Node node = broker.serving();
+        return node != null
+                && node.declaredGroups().latest().stream()
+                        .anyMatch(each -> each.filter().equals(filter)
+                                && each.declaration().history() == null);
     }
 
     /** Starts an operation whose callback runs on a shard's event loop. */

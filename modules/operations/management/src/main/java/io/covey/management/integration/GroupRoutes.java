@@ -206,7 +206,7 @@ public final class GroupRoutes implements Routes {
                                     .filter(Objects::nonNull)
                                     .forEach(warnings::add);
                             before.stream()
-                                    .filter(each -> each.filter().equals(filter) && now.history() == null)
+                                    .filter(each -> each.filter().equals(filter) && groups.lacksHistory(filter))
                                     .map(each ->
                                             each.measured().history().size().messages())
                                     .filter(messages -> messages > 0)

@@ -60,11 +60,11 @@ final class RewindRoutes {
                 last.equals(Rewind.NONE)
                         ? null
                         : new RewindView(
-                                state, ClusterTime.toInstant(last.id(), nowMillis), last.expected(), sent(status)));
-    }
-
-    private static long sent(HistoryStatus status) {
-        return Math.max(0, status.requeued() - status.unsent());
+                                state,
+                                ClusterTime.toInstant(last.id(), nowMillis),
+                                last.expected(),
+                                status.sent(),
+                                status.skipped()));
     }
 
     void rewind(RewindRequest request, Reply<GroupRewound> reply) {
@@ -111,7 +111,7 @@ final class RewindRoutes {
         if (status.running()) {
             throw new ApiException(
                     CONFLICT,
-                    "a rewind of the group is running, and has sent " + sent(status) + " of "
+                    "a rewind of the group is running, and has sent " + status.sent() + " of "
                             + status.rewind().expected() + " messages; let the members finish it, or cancel it");
         }
         if (removal.isConfirmed() && status.rewind().id() > removal.asOfMillis()) {
@@ -221,7 +221,7 @@ final class RewindRoutes {
                         throw new ApiException(CONFLICT, "no rewind of the group is running");
                     }
                     long id = Math.max(broker.clusterMillis(), status.rewind().id() + 1);
-                    return start(group, new Rewind(id, HistoryRange.EMPTY, 0)).map(new RewindCancelled(sent(status)));
+                    return start(group, new Rewind(id, HistoryRange.EMPTY, 0)).map(new RewindCancelled(status.sent()));
                 })
                 .onComplete(reply::send, reply::fail);
     }

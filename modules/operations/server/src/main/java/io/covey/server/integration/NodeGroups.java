@@ -10,6 +10,7 @@ import io.covey.server.settings.GroupReader;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,6 +25,7 @@ public final class NodeGroups {
     private static final int STORE_MILLIS_MAX = 10_000;
 
     private Map<String, GroupDeclaration> configured;
+    private Set<String> historyDisabled;
     private @Nullable Node node;
 
     /** Whether the current incarnation's first declarations are stored; null until the wait for them has begun. */
@@ -31,6 +33,7 @@ public final class NodeGroups {
 
     public NodeGroups(Configuration started) {
         configured = GroupReader.declarations(started);
+        historyDisabled = GroupReader.historyDisabled(started);
     }
 
     /** Returns the configured declarations by {@code $share/name/filter}. */
@@ -63,7 +66,7 @@ public final class NodeGroups {
         node = incarnation;
         stored = null;
         incarnation.declaredGroups().warnWith(LOG::warn);
-        incarnation.declareGroups(configured);
+        incarnation.declareGroups(configured, historyDisabled);
     }
 
     /**
@@ -97,16 +100,18 @@ public final class NodeGroups {
     /** Validates the groups of a reloaded configuration, and returns the action that applies them. */
     public Runnable prepare(Configuration now) {
         Map<String, GroupDeclaration> changed = GroupReader.declarations(now);
-        return () -> apply(changed);
+        Set<String> disabled = GroupReader.historyDisabled(now);
+        return () -> apply(changed, disabled);
     }
 
-    private synchronized void apply(Map<String, GroupDeclaration> changed) {
-        if (changed.equals(configured)) {
+    private synchronized void apply(Map<String, GroupDeclaration> changed, Set<String> disabled) {
+        if (changed.equals(configured) && disabled.equals(historyDisabled)) {
             return;
         }
         configured = changed;
+        historyDisabled = disabled;
         if (node != null) {
-            node.declareGroups(changed);
+            node.declareGroups(changed, disabled);
             if (node.state().isConfigured() && !changed.isEmpty()) {
                 watch(node, () -> {});
             }

@@ -16,7 +16,9 @@ import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.TopicFilters;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and validates the declared groups. */
@@ -45,6 +47,15 @@ public final class GroupReader {
             }
         }
         return Collections.unmodifiableMap(byFilter);
+    }
+
+    /** Returns the filters of the groups whose history is explicitly set to 0. */
+    public static Set<String> historyDisabled(Configuration configuration) {
+        return configuration.names(Declared.SECTION).stream()
+                .filter(name ->
+                        configuration.isSet(Declared.HISTORY.named(name)) && history(configuration, name) == null)
+                .map(name -> sharedFilter(configuration, name))
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     private static String sharedFilter(Configuration configuration, String name) {

@@ -60,6 +60,19 @@ class GroupReaderTest {
     }
 
     @Test
+    void onlyAnExplicitZeroDisablesAHistory() {
+        List<String> assignments = List.of(
+                "groups.a.filter=a",
+                "groups.b.filter=b",
+                "groups.b.history=0",
+                "groups.c.filter=c",
+                "groups.c.history=1h");
+
+        assertThat(GroupReader.historyDisabled(ConfigurationLoader.load(null, Map.of(), assignments)))
+                .containsExactly("$share/b/b");
+    }
+
+    @Test
     void theStrategyDefaultsToThatOfTheShareName() {
         assertThat(read("mqtt.shared.groups=jobs=sticky", "groups.jobs.filter=a")
                         .values())

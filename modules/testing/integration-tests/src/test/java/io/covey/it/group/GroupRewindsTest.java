@@ -67,6 +67,20 @@ class GroupRewindsTest {
         assertThat(node.delete(GROUP + "?force=true")).contains("\"history\" : 3");
     }
 
+    @Test
+    @ExtendWith(SharedNode.class)
+    void onlyAChangeThatDeletesTheHistoryReportsIt(NodeProcess node) throws Exception {
+        String group = "/api/v1/groups/invoices";
+        node.put(group, "{\"filter\": \"invoices/#\", \"history\": \"7d\"}");
+        try (Wire device = connect(node, Mqtt.V5, "device")) {
+            device.publish("invoices/eu", "a", 1).publish("invoices/us", "b", 1);
+        }
+
+        assertThat(node.put(group, "{\"max-age\": \"1h\"}")).doesNotContain("deleted");
+        assertThat(node.put(group, "{\"history\": \"0\"}")).contains("the history of 2 messages was deleted");
+        assertThat(node.delete(group + "?force=true")).contains("\"messages\" : 2");
+    }
+
     @ParameterizedTest
     @Tag("memory")
     @ValueSource(strings = {"storage.max-size=64MiB", "storage.spill=false"})

@@ -1640,6 +1640,7 @@ const messages = {
   'rewind.waitsForMember': '没有成员在线，回放将等待成员连接。',
   'rewind.running': '正在回放：已发送 {sent} 条，共 {n} 条',
   'rewind.incomplete': '上次回放发送了 {sent} 条，共 {n} 条。其余消息已过期或被清理。',
+  'rewind.skipped': '因成员的 ACL 或最大报文长度限制，已跳过 {n} 条消息。',
   'rewind.cancel': '取消回放',
   'rewind.cancelEffect': '成员不再收到此次回放的消息，并继续处理积压消息。',
   'declared.ackTimeout': '确认超时',

@@ -1641,6 +1641,7 @@ const messages = {
   'rewind.waitsForMember': 'No member is connected, so the rewind waits for one.',
   'rewind.running': 'Rewinding: {sent} of {n} sent',
   'rewind.incomplete': 'The last rewind sent {sent} of {n}. The others had expired or were trimmed.',
+  'rewind.skipped': '{n} {n|message was|messages were} skipped because of the ACL or Maximum Packet Size of the members.',
   'rewind.cancel': 'Cancel the rewind',
   'rewind.cancelEffect': 'The members get no more messages of this rewind, and continue with the backlog.',
   'declared.ackTimeout': 'Acknowledgement timeout',

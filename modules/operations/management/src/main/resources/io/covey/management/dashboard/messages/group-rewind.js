@@ -6,7 +6,7 @@ import {Change, write} from '../common/change.js';
 import {RemovalDialog, target} from '../common/removal.js';
 
 /**
- * @typedef {{state: string, requestedAt: string, expected: number, sent: number}} Rewind
+ * @typedef {{state: string, requestedAt: string, expected: number, sent: number, skipped: number}} Rewind
  * @typedef {{messages: number, bytes: number, oldest: string | null, rewind: Rewind | null}} History
  */
 
@@ -25,7 +25,8 @@ export function HistorySummary({history}) {
   return html`${t('clients.countAndSize', {n: history.messages, size: bytes(history.bytes)})}
     ${history.oldest && html`<div class="faint small">${t('rewind.since', {time: clock(history.oldest)})}</div>`}
     ${rewind?.state === 'running' && html`<div class="small">${t('rewind.running', {sent: rewind.sent, n: rewind.expected})}</div>`}
-    ${rewind?.state === 'complete' && rewind.sent < rewind.expected && html`<div class="small">${
+    ${rewind && rewind.skipped > 0 && html`<div class="small">${t('rewind.skipped', {n: rewind.skipped})}</div>`}
+    ${rewind?.state === 'complete' && rewind.sent + rewind.skipped < rewind.expected && html`<div class="small">${
     t('rewind.incomplete', {sent: rewind.sent, n: rewind.expected})}</div>`}`;
 }
 
