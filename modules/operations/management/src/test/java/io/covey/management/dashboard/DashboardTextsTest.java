@@ -132,8 +132,9 @@ class DashboardTextsTest {
     @Test
     void everyAuditedRouteHasASentence() throws IOException {
         List<String> audited = RestApi.endpoints().stream()
-                .filter(route ->
-                        !route.method().equals("GET") || route.documentation().requiresOperateRole())
+                .filter(route -> !route.method().equals("GET")
+                        || route.documentation().requiresOperateRole()
+                        || route.documentation().allowsSupportRole())
                 .map(route -> "audit." + route.documentation().id())
                 .toList();
 
