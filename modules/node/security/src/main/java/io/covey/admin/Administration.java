@@ -201,6 +201,9 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
     private boolean trySync() {
         try {
             syncNow();
+            if (!thread.isShutdown()) {
+                tokens.storePendingUses();
+            }
             return true;
         } catch (StoreUnavailableException failure) {
             unavailable = String.valueOf(failure.getMessage());

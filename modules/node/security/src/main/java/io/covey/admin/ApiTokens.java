@@ -59,6 +59,9 @@ public final class ApiTokens {
     /** The last use of each token that this node has found in the store, or has tried to store. */
     private final Map<Token, Instant> knownUses = new ConcurrentHashMap<>();
 
+    /** The uses that are not stored yet, the latest of each token. */
+    private final Map<Token, Instant> pendingUses = new ConcurrentHashMap<>();
+
     private final SecureRandom random = new SecureRandom();
     private volatile Map<String, Token> byDigest = Map.of();
 
@@ -129,19 +132,30 @@ public final class ApiTokens {
             return;
         }
         knownUses.put(token, now);
-        var unused = background.apply(() -> storeUse(token, now)).exceptionally(failure -> {
-            LOG.debug("cannot store the use of a token; token={}", token.name(), failure);
+        pendingUses.put(token, now);
+        storePendingUses();
+    }
+
+    /** Starts storing the pending uses. Those that fail stay pending until the next call. */
+    void storePendingUses() {
+        if (pendingUses.isEmpty()) {
+            return;
+        }
+        var unused = background.apply(() -> pendingUses.forEach(this::storeUse)).exceptionally(failure -> {
+            LOG.debug("cannot store the last use of a token, retrying", failure);
             return null;
         });
     }
 
     private void storeUse(Token token, Instant at) {
-        if (token.equals(named(token.name()))) {
+        Instant stored = lastUse(token); // another node may have stored a later use before this retry
+        if (token.equals(named(token.name())) && (stored == null || stored.isBefore(at))) {
             JsonObject use = new JsonObject()
                     .put(USED_AT, at.truncatedTo(ChronoUnit.SECONDS))
                     .put(CREATED_AT, token.createdAt());
             store.write(List.of(Change.put(RecordKind.IDENTITY, USE_PREFIX + token.name(), use)));
         }
+        pendingUses.remove(token, at);
     }
 
     /** Returns when any node last accepted a token, or null. */

@@ -258,6 +258,27 @@ class AdministrationTest {
     }
 
     @Test
+    void aUseDuringAnOutageIsStoredAfterItUnlessThereIsALaterOne() {
+        Instant start = Instant.parse("2027-01-01T00:00:00Z");
+        ApiTokens.Token once = new ApiTokens.Token("once", Grant.of(ManagementRole.READ), "now", null);
+        ApiTokens.Token twice = new ApiTokens.Token("twice", Grant.of(ManagementRole.READ), "now", null);
+        a.run(() -> List.of(once, twice).forEach(a.state.tokens()::create));
+        b.state.sync().join();
+
+        partition.faults = () -> Fault.NOT_SERVING;
+        a.state.tokens().use(once, start);
+        a.state.tokens().use(twice, start);
+        assertThat(a.state.sync().join()).isNotEmpty();
+        partition.faults = () -> Fault.NONE;
+        b.state.tokens().use(twice, start.plusSeconds(90));
+        b.state.sync().join();
+        a.state.sync().join();
+
+        assertThat(a.state.run(() -> a.state.tokens().lastUse(once)).join()).isEqualTo(start);
+        assertThat(a.state.tokens().lastUse(twice)).isEqualTo(start.plusSeconds(90));
+    }
+
+    @Test
     void aNodeThatCannotApplyAnOverrideStaysUnreadyUntilItIsReset() {
         b.invalidValue = "/ca.pem";
         a.run(() ->
