@@ -173,7 +173,7 @@ public final class ClientsApi {
 
             @JsonUnwrapped ClientContact contact,
 
-            @Doc("the time of the disconnect; null while the client is connected (RFC 3339)") @Nullable
+            @Doc("the time of the disconnect; null if the client is connected, or never was (RFC 3339)") @Nullable
             Instant disconnectedAt,
 
             @JsonUnwrapped LastSeen lastSeen,

@@ -190,7 +190,8 @@ final class ActionRoutes {
     /** Returns whether a client has neither connected nor disconnected, nor been offline long enough, since a time. */
     private static boolean isUnchangedSince(Instant asOf, ClientSummary client, ClientFilter filter) {
         Instant seenAt = Objects.requireNonNullElse(
-                client.lastSeen().lastSeenAt(), Objects.requireNonNullElse(client.disconnectedAt(), asOf));
+                client.lastSeen().lastSeenAt(),
+                Objects.requireNonNullElse(client.lastSeen().expiryStartedAt(), asOf));
         if (filter.silentMillis() != ConnectionFilter.ANY
                 && seenAt.plusMillis(filter.silentMillis()).isAfter(asOf)) {
             return false;

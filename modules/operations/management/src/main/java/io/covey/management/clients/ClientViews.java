@@ -27,12 +27,13 @@ final class ClientViews {
         LatestConnection latest = LatestConnection.of(line.clientId(), line.last(), inHistory, redactUserName);
         Instant disconnectedAt = ClusterTime.toInstantOrNull(
                 LastConnection.disconnectedAtMillis(line.last(), line.disconnectedAtMillis()), clusterMillis);
+        LastSeen seen = lastSeen(line.last(), line.trait(), line.disconnectedAtMillis(), disconnectedAt);
         return new ClientSummary(
                 line.clientId(),
                 state(line.connected()),
                 contact(latest, clusterMillis),
-                disconnectedAt,
-                lastSeen(line.last(), line.trait(), line.disconnectedAtMillis(), disconnectedAt),
+                seen.neverConnected() == null ? disconnectedAt : null,
+                seen,
                 SessionViews.expiry(line.expirySeconds()),
                 latest == null || latest.subscriptions() == null ? line.subscriptions() : latest.subscriptions(),
                 line.queueMessages(),
@@ -47,14 +48,15 @@ final class ClientViews {
             UnaryOperator<String> redactUserName,
             long clusterMillis) {
         SessionSummary.Trait trait = stored.prepared() ? SessionSummary.Trait.PREPARED : SessionSummary.Trait.NONE;
+        LastSeen seen = lastSeen(stored.last(), trait, stored.disconnectedAtMillis(), session.disconnectedAt());
         return new ClientSummary(
                 session.clientId(),
                 state(session.connected()),
                 contact(
                         LatestConnection.of(stored.clientId(), stored.last(), inHistory, redactUserName),
                         clusterMillis),
-                session.disconnectedAt(),
-                lastSeen(stored.last(), trait, stored.disconnectedAtMillis(), session.disconnectedAt()),
+                seen.neverConnected() == null ? session.disconnectedAt() : null,
+                seen,
                 session.expirySeconds(),
                 session.subscriptions().size(),
                 session.queue().messages(),
