@@ -74,6 +74,7 @@ public final class SessionsApi {
             .summary("Recall queued and delayed messages by their message id or a Topic Filter")
             .description(
                     "Removes the selected messages that persistent sessions have not been sent yet. The other messages keep their order. id or filter is required.")
+            .error(404, "No session has the clientId")
             .error(409, "The format version is below 15, or match may be meant as a client id")
             .error(412, Confirmation.OUTDATED)
             .error(429, "A partition has too many unfinished recalls")
@@ -380,6 +381,20 @@ public final class SessionsApi {
                     "the selected messages that stay, because they are just being published or moved, are deferred for a tenant, or the memory is full; repeat the recall")
             long skipped,
 
+            @Doc("absent while effect.next continues the recall") @OmitIfNull @Nullable
+            RetainedMatches retained,
+
             Missing missing,
             Effect effect) {}
+
+    /** The value of {@link RecallResult#retained}. */
+    public record RetainedMatches(
+            @Doc("the selected retained messages; they stay, and each new subscription gets them again")
+            long count,
+
+            @Doc("false if the search has timed out or failed, so that there may be more")
+            boolean complete,
+
+            @Doc("the Topic Filters with which to delete them; with id, the topics of the first 10")
+            List<String> filters) {}
 }

@@ -26,13 +26,13 @@ public final class ConfirmOptions {
     private static final Duration PROGRESS_PERIOD = Duration.ofSeconds(1);
     private static final int INCOMPLETE = 1;
 
-    @Option(names = "--dry-run", description = "show what would be removed, and change nothing")
+    @Option(names = "--dry-run", description = "show what would be affected, and change nothing")
     boolean dryRun;
 
     @Option(
             names = "--confirm",
             paramLabel = "TOKEN",
-            description = "remove only what the dry run that printed this token has covered")
+            description = "affect only what the dry run that printed this token has covered")
     @Nullable
     String token;
 

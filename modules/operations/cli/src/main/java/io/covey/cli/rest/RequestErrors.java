@@ -6,6 +6,7 @@ import io.covey.api.ConfigurationApi;
 import io.covey.config.ConfigurationException;
 import io.covey.dns.LookupFailures;
 import io.vertx.core.json.DecodeException;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.http.HttpTimeoutException;
 import java.util.List;
@@ -20,8 +21,8 @@ import picocli.CommandLine.ParseResult;
 /** Words the failure of a request so that it names the problem: an option, the credentials, the subject or the node. */
 public final class RequestErrors {
     /** The options whose names differ from those of their parameters in the REST API. */
-    private static final Map<String, List<String>> OPTIONS =
-            Map.of("limit", List.of("--max"), "filter", List.of("--subscribe", "--unsubscribe"));
+    private static final Map<String, List<String>> OPTIONS = Map.of(
+            "limit", List.of("--max"), "from", List.of("--rewind"), "filter", List.of("--subscribe", "--unsubscribe"));
 
     private final String address;
     private final @Nullable CommandSpec command;
@@ -102,12 +103,16 @@ public final class RequestErrors {
     /** Describes a request that has received no response, or none of the REST API. */
     ConfigurationException failed(Exception failure) {
         if (failure instanceof ConnectException) {
-            return new ConfigurationException("cannot connect to " + address + ": "
-                    + LookupFailures.describe(failure).orElse("connection refused"));
+            return new NoResponseException(
+                    "cannot connect to " + address + ": "
+                            + LookupFailures.describe(failure).orElse("connection refused"),
+                    false);
         }
         if (failure instanceof HttpTimeoutException) {
-            return new ConfigurationException("the node at " + address
-                    + " did not respond in time; if you requested a change, it may still take effect");
+            return new NoResponseException(
+                    "the node at " + address
+                            + " did not respond in time; if you requested a change, it may still take effect",
+                    false);
         }
         String reason = failure instanceof DecodeException
                 ? "the response is not JSON"
@@ -115,6 +120,8 @@ public final class RequestErrors {
         String remedy = failure instanceof SSLException
                 ? "check the scheme of --management, and --ca-file"
                 : "check that --management is the management port of a running node";
-        return new ConfigurationException("no valid response from " + address + ": " + reason + "; " + remedy);
+        return new NoResponseException(
+                "no valid response from " + address + ": " + reason + "; " + remedy,
+                failure instanceof IOException && !(failure instanceof SSLException));
     }
 }

@@ -90,6 +90,7 @@ class OperatorOutputTest {
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
                     clients --limit 0 | 400 | limit must be 1         | invalid option: --limit must be 1
                     sessions --max 0  | 400 | limit must be 1         | invalid option: --max must be 1
+                    groups g --rewind 1h | 400 | from must be past    | invalid option: --rewind must be past
                     publish a/+ x     | 400 | topic must be a name    | invalid request: topic must be a name
                     reload            | 400 | bad file                | the node at NODE cannot reload: bad file
                     status            | 401 | wrong password          | the node at NODE denied access: wrong password
@@ -135,6 +136,17 @@ class OperatorOutputTest {
     void anotherServerOnThePortIsReportedWithoutAJavaException() throws IOException {
         assertThat(run("status", 200, "<html>", 2))
                 .startsWith("covey: no valid response from NODE: the response is not JSON; check that --management");
+    }
+
+    @Test
+    void aRecallThatLosesItsNodeMayBeIncomplete() throws IOException {
+        ToIntFunction<URI> killed = uri -> {
+            throw new IllegalStateException("the server closes the connection");
+        };
+
+        assertThat(run("recall --id 1", killed, "", 2)).contains("may be incomplete", "safe to repeat");
+        assertThat(run("recall --id 1 --dry-run", killed, "", 2)).startsWith("covey: no valid response");
+        assertThat(run("recall --id 1", 200, "<html>", 2)).startsWith("covey: no valid response");
     }
 
     @Test

@@ -129,7 +129,7 @@ final class RewindRoutes {
             throw new ApiException("from must not be in the future");
         }
         if (untilMillis < fromMillis) {
-            throw new ApiException("until must not be before from");
+            throw new ApiException("until must not be before the start of the rewind");
         }
         if (filter.isEmpty()) {
             return new HistoryRange(fromMillis, untilMillis, "");

@@ -5,8 +5,11 @@ import io.covey.api.SessionsApi;
 import io.covey.api.SessionsApi.RecallRequest;
 import io.covey.api.SessionsApi.RecallResult;
 import io.covey.api.SessionsApi.RecallTarget;
+import io.covey.api.SessionsApi.RetainedMatches;
 import io.covey.api.confirm.Effect;
 import io.covey.broker.Node;
+import io.covey.broker.operator.SessionCallback;
+import io.covey.broker.operator.SessionReport;
 import io.covey.broker.recall.RecallPort;
 import io.covey.broker.recall.RecallProgress;
 import io.covey.bucket.command.MaintenanceCommand;
@@ -17,6 +20,7 @@ import io.covey.bucket.model.recall.RecallSelector;
 import io.covey.bucket.recall.Recalls;
 import io.covey.management.clients.SessionSelector;
 import io.covey.management.confirm.Removal;
+import io.covey.management.confirm.Scan;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
@@ -42,6 +46,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The route that recalls queued and delayed messages. Confined to the management event loop. */
 public final class RecallRoutes implements Routes {
+    private static final int NOT_FOUND = 404;
     private static final int CONFLICT = 409;
     private static final int TOO_MANY_REQUESTS = 429;
 
@@ -103,8 +108,36 @@ public final class RecallRoutes implements Routes {
                 removal,
                 reply);
         removal.keepAlive();
-        (pattern == null ? Future.succeededFuture() : SessionSelector.requireUnambiguous(broker, removal, pattern))
-                .onComplete(checked -> run.step(start), removal::fail);
+        Future<?> checked = pattern == null || removal.resumesAfter() != null
+                ? Future.succeededFuture()
+                : target.match() == null
+                        ? requireSession(node, Objects.requireNonNull(clients))
+                        : SessionSelector.requireUnambiguous(broker, removal, pattern);
+        checked.onComplete(valid -> run.step(start), removal::fail);
+    }
+
+    /** Fails with status 404 if the client has no session. */
+    private Future<?> requireSession(Node node, String clientId) {
+        Context own = vertx.getOrCreateContext();
+        Promise<Void> checked = Promise.promise();
+        node.describe(clientId, new SessionCallback() {
+            @Override
+            public void found(SessionReport report) {
+                own.runOnContext(back -> checked.complete());
+            }
+
+            @Override
+            public void unknown() {
+                own.runOnContext(back -> checked.fail(new ApiException(
+                        NOT_FOUND, "the client '" + clientId + "' has no session; nothing was recalled")));
+            }
+
+            @Override
+            public void unavailable(String reason) {
+                own.runOnContext(back -> checked.complete()); // unlike this query, the recall waits for a failover
+            }
+        });
+        return checked.future();
     }
 
     /** Without the parameter tenant, a filter that names tenants itself is taken as it is. */
@@ -202,21 +235,28 @@ public final class RecallRoutes implements Routes {
                 removal.fail(new ApiException(
                         TOO_MANY_REQUESTS,
                         "a partition has " + Recalls.JOBS_MAX + " unfinished recalls; repeat this one later"));
-            } else if (outcome.complete() || removal.scan().isCancelled() || removal.isSliceOver()) {
-                if (!outcome.complete()) {
-                    removal.leaveRest(outcome.progress().text());
-                }
-                reply.send(new RecallResult(
-                        removal.isDryRun() ? 0 : counts.queued() + counts.delayed(),
-                        counts.sent(),
-                        counts.newer(),
-                        counts.delayedKept(),
-                        counts.skipped(),
-                        removal.scan().missing(),
-                        removal.finish()));
+            } else if (outcome.complete()) {
+                new RetainedSearch(broker, request.messages())
+                        .run(new Scan(reply.context()))
+                        .onComplete(this::respond, removal::fail);
+            } else if (removal.scan().isCancelled() || removal.isSliceOver()) {
+                removal.leaveRest(outcome.progress().text());
+                respond(null);
             } else {
                 step(outcome.progress());
             }
+        }
+
+        private void respond(@Nullable RetainedMatches retained) {
+            reply.send(new RecallResult(
+                    removal.isDryRun() ? 0 : counts.queued() + counts.delayed(),
+                    counts.sent(),
+                    counts.newer(),
+                    counts.delayedKept(),
+                    counts.skipped(),
+                    retained,
+                    removal.scan().missing(),
+                    removal.finish()));
         }
     }
 }

@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /** One request to delete retained messages. Confined to the management event loop. */
-final class RetainedRemoval implements Selection<Message> {
+public final class RetainedRemoval implements Selection<Message> {
 
     private static final int LISTED = 100;
 
@@ -75,6 +75,12 @@ final class RetainedRemoval implements Selection<Message> {
         long untilMillis = removal.asOfMillis() - olderMillis;
         Predicate<Message> wanted = message -> message.publishedAtMillis() <= untilMillis
                 && TopicRoutes.lowerCase(message.topic()).contains(contains);
+        return readTopics(broker, filter, wanted, after);
+    }
+
+    /** Reads one page of retained messages, without their payloads and properties. */
+    public static Future<Page<Message>> readTopics(
+            RunningBroker broker, String filter, Predicate<Message> wanted, String after) {
         return Page.read(answer -> broker.requireServing()
                 .listRetained(filter, wanted, RetainedRemoval::topicOnly, after, Page.ITEMS_MAX, answer));
     }

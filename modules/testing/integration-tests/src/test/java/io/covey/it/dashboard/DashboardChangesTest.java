@@ -169,16 +169,21 @@ class DashboardChangesTest extends DashboardFixture {
             for (String topic : List.of("rollout/firmware", "rollout/tariff")) {
                 node.post("/api/v1/publish", "{\"topic\": \"" + topic + "\", \"qos\": 1}");
             }
+            node.post(
+                    "/api/v1/publish",
+                    "{\"topic\": \"rollout/firmware\", \"payload\": \"1\", \"qos\": 1, \"retain\": true}");
             browser.go("recall");
             browser.find("input[name=filter]").sendKeys("rollout/firmware");
             browser.named("Preview").click();
-            browser.awaitText("This deletes 1 message");
+            browser.awaitText("This recalls 2 messages");
+            browser.awaitText("1 retained message is not recalled");
             submit();
             browser.awaitText("Already sent and not yet acknowledged: 0");
-            closeAfter("Deleted 1 message");
+            closeAfter("Recalled 2 messages");
             assertThat(get("clients/" + probe.id("charger") + "/queue").encode())
                     .contains("rollout/tariff")
                     .doesNotContain("rollout/firmware");
+            node.delete("/api/v1/retained?filter=rollout/firmware");
         }
     }
 

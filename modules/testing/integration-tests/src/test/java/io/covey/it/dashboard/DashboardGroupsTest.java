@@ -71,7 +71,10 @@ class DashboardGroupsTest {
             browser.awaitText("since ");
             browser.named("Rewind").click();
             browser.type("From", "1h");
+            browser.find("dialog input[name=filter]").sendKeys("orders/+");
             browser.named("Count the messages").click();
+            browser.awaitText("until the last delivered message");
+            browser.awaitText("Topic filter: orders/+");
             browser.awaitText("1 message");
             worker.quiet();
             confirm(browser, "Deliver again");

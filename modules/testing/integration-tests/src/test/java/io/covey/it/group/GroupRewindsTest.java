@@ -59,7 +59,9 @@ class GroupRewindsTest {
                 .contains("\"messages\" : 0");
         assertThat(node.post(GROUP + "/rewind?from=yesterday")).contains("from must be an age");
         assertThat(node.post(GROUP + "/rewind?from=2999-01-01T00:00:00Z")).contains("must not be in the future");
-        assertThat(node.post(GROUP + "/rewind?from=1h&until=2h")).contains("until must not be before from");
+        assertThat(covey(2, node, "groups orders --rewind 2999-01-01")).contains("--rewind must not be in the future");
+        assertThat(covey(2, node, "groups orders --rewind 1h --until 2h"))
+                .contains("--until must not be before the start of the rewind");
         assertThat(node.post(GROUP + "/rewind?from=1h&filter=a/%23/b")).contains("must be a Topic Filter");
         assertThat(node.post(GROUP + "/rewind?from=1h&filter=other")).contains("must match topics of the group");
         assertThat(node.delete(GROUP + "/rewind")).contains("no rewind of the group is running");

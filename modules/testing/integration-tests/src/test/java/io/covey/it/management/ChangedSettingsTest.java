@@ -139,6 +139,51 @@ class ChangedSettingsTest {
     }
 
     @Test
+    void aRecallReportsRetainedMessagesAndRejectsAnUnknownClient() {
+        for (String topic : List.of("tariff/it's", "tariff/night", "$tenants/beta/tariff/day")) {
+            covey(0, "publish", topic, "1", "--retain");
+        }
+
+        assertThat(covey(0, "recall", "--filter", "tariff/#", "--dry-run")).contains("2 retained messages");
+        assertThat(covey(0, "recall", "--filter", "tariff/it's"))
+                .contains("1 retained message,", "covey retained 'tariff/it'\\''s' --delete");
+        assertThat(covey(0, "recall", "--filter", "tariff/#", "--tenant", "beta"))
+                .contains("1 retained message,", "covey retained '$tenants/beta/tariff/#' --delete");
+        assertThat(covey(0, "recall", "--id", "other")).doesNotContain("retained");
+        assertThat(covey(2, "recall", "--filter", "tariff/#", "--client", "typo"))
+                .contains("the client 'typo' has no session");
+        covey(0, "retained", "tariff/#", "--delete");
+        assertThat(covey(0, "recall", "--filter", "tariff/#")).doesNotContain("retained");
+    }
+
+    @Test
+    void aRecallByIdNamesTheTopicsOfItsRetainedMessages() {
+        JsonObject message = JsonObject.of("topic", "$tenants/gamma/price/1", "payload", "1", "qos", 1, "retain", true);
+        node.post("/api/v1/publish", message.encode());
+        message.put("topic", "$tenants/gamma/price/2")
+                .put(
+                        "properties",
+                        JsonObject.of(
+                                "userProperties", JsonArray.of(JsonObject.of("name", "message-id", "value", "p2"))));
+        assertThat(node.post("/api/v1/publish", message.encode())).doesNotContain("error");
+
+        assertThat(covey(0, "recall", "--id", "p2", "--tenant", "gamma"))
+                .contains("1 retained message,", "covey retained '$tenants/gamma/price/2' --delete");
+        assertThat(covey(0, "recall", "--id", "p2")).doesNotContain("retained");
+    }
+
+    @Test
+    void aClientThatNeverConnectedHasNoDisconnect() {
+        covey(0, "sessions", "boxed", "--create", "--subscribe", "cmd/boxed");
+
+        assertThat(covey(0, "clients", "boxed", "--silent", "0s", "--csv"))
+                .contains("never connected")
+                .doesNotContainPattern("\\d{4}-\\d\\d-\\d\\d");
+        assertThat(new JsonObject(node.get("/api/v1/clients/boxed")).getString("disconnectedAt"))
+                .isNull();
+    }
+
+    @Test
     void anItemIsImportedOnceItIsValid() {
         assertThat(importRetained("tooLarge".repeat(300_000))).containsOnly("invalid", "imported");
         assertThat(importRetained("tooLarge".repeat(300_000))).containsOnly("invalid", "earlier");

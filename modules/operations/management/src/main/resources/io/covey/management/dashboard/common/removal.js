@@ -20,6 +20,7 @@ import {Dialog, Failure, Missing, Notice, Said, useWork} from './parts.js';
  * @property {string} [variant] changes whenever the targets do, which repeats the dry run
  * @property {unknown} [confirm] the label of the button that confirms
  * @property {boolean} [keeps] whether the counted things are changed rather than deleted
+ * @property {Record<'preview' | 'done', (what: unknown) => unknown>} [headings] replace those that speak of a deletion
  * @property {boolean} [harmless] whether no message can be lost
  * @property {boolean} [endsGroups] whether counted messages are the backlogs of groups, which make a harmless action harmful
  * @property {(response: any) => boolean} [keepsMessages] whether the previewed messages still exist, as the remark explains
@@ -159,12 +160,12 @@ function Examples({names, total}) {
 }
 
 /** @param {{run: Tally & {stopped?: boolean, failure?: any}, preview: Preview} & RemovalProperties} properties */
-function Outcome({run, preview, keeps, keepsMessages, obstacle, remark}) {
+function Outcome({run, preview, keeps, headings, keepsMessages, obstacle, remark}) {
   const done = Object.entries(run.counts).filter(([, n]) => n > 0);
   const what = run.isUncertain ? t('removal.atLeast', {what: describe(done)}) : describe(done);
   const title = done.length === 0 && run.isUncertain ? t('removal.unknown')
     : done.length === 0 && run.stopped ? t('removal.unchanged')
-      : keeps ? t('removal.doneFor', {what}) : t('removal.deleted', {what});
+      : headings?.done(what) ?? (keeps ? t('removal.doneFor', {what}) : t('removal.deleted', {what}));
   const unfinished = run.last && obstacle?.(run.last);
   // The deletion of a tenant counts records, which do not compare with the kinds of its dry run.
   const isLess = !('records' in run.counts) && Object.entries(preview.counts)
@@ -261,7 +262,7 @@ export function RemovalDialog(properties) {
     ${isOutdated && html`<${Notice} kind="warning" live title=${t('removal.outdated')} />`}
     ${!found && !preview.failure && html`<p class="waiting" role="status">${t('removal.counting')}</p>`}
     ${preview.failure && html`<${Failure} failure=${preview.failure} again=${() => preview.run()} />`}
-    ${found && html`<div role="status"><b>${keeps ? t('removal.affects', {what}) : t('removal.deletes', {what})}</b></div>
+    ${found && html`<div role="status"><b>${properties.headings?.preview(what) ?? (keeps ? t('removal.affects', {what}) : t('removal.deletes', {what}))}</b></div>
       <${Examples} names=${targets[0].name === undefined ? examples?.(found.last) ?? [] : found.confirmed.map(({name}) => name)}
         total=${Object.values(found.counts)[0]} />
       <${Errors} tally=${found} />${found.last && remark?.(found.last)}

@@ -1,7 +1,7 @@
 // The history of a declared group, and the dialog that delivers a part of it again.
 import {html, useState} from '../common/page.js';
 import {bytes, clock, t} from '../i18n/text.js';
-import {Dialog, Field} from '../common/parts.js';
+import {Dialog, Field, Said} from '../common/parts.js';
 import {Change, write} from '../common/change.js';
 import {RemovalDialog, target} from '../common/removal.js';
 
@@ -30,9 +30,10 @@ export function HistorySummary({history}) {
     t('rewind.incomplete', {sent: rewind.sent, n: rewind.expected})}</div>`}`;
 }
 
-/** @param {{from: string, oldest: string | null, queued: number, connected: number}} response */
-function remark({from, oldest, queued, connected}) {
-  return html`${oldest && new Date(oldest) > new Date(from) && html`<p>${t('rewind.begins', {time: clock(oldest)})}</p>`}
+/** @param {{from: string, until?: string | null, oldest: string | null, queued: number, connected: number}} response */
+function remark({from, until, oldest, queued, connected}) {
+  return html`<p>${until ? t('rewind.range', {from: clock(from), until: clock(until)}) : t('rewind.openRange', {from: clock(from)})}</p>
+    ${oldest && new Date(oldest) > new Date(from) && html`<p>${t('rewind.begins', {time: clock(oldest)})}</p>`}
     ${queued > 0 && html`<p>${t('rewind.backlogFollows', {n: queued})}</p>`}
     ${connected === 0 && html`<p>${t('rewind.waitsForMember')}</p>`}`;
 }
@@ -61,5 +62,6 @@ export function RewindActions({name, history, done}) {
       <div class="actions"><button class="main">${t('rewind.count')}</button>
         <button type="button" onClick=${close}>${t('common.cancel')}</button></div></form><//>`}
     ${step && step !== 'form' && html`<${RemovalDialog} title=${name} confirm=${t('rewind.start')} keeps harmless
-      targets=${[target('POST', path, step)]} remark=${remark} close=${close} done=${done}><p>${t('rewind.effect')}</p><//>`}`;
+      targets=${[target('POST', path, step)]} remark=${remark} close=${close} done=${done}><p>${t('rewind.effect')}</p>
+      ${step.filter && html`<p>${t('common.topicFilter')}: <${Said} text=${step.filter} /></p>`}<//>`}`;
 }

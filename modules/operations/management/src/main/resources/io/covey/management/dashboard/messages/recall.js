@@ -1,11 +1,12 @@
 // Recalls queued and delayed messages.
 import {html, useState} from '../common/page.js';
 import {t} from '../i18n/text.js';
-import {Card, Field, Notice, Title} from '../common/parts.js';
+import {Card, Field, Notice, Said, Title} from '../common/parts.js';
 import {RemovalDialog, target} from '../common/removal.js';
 import {useTenantsEnabled} from '../common/tenancy.js';
 
 /** @typedef {{sent: number, newer: number, delayedKept: number, skipped: number}} Staying */
+/** @typedef {{count: number, complete: boolean, filters: string[]}} Retained */
 
 /** @type {(keyof Staying)[]} */
 const STAYING = ['sent', 'newer', 'delayedKept', 'skipped'];
@@ -32,12 +33,23 @@ function summing(query) {
   }};
 }
 
-/** @param {Staying} response */
-function staying({sent, newer, delayedKept, skipped}) {
+/** @type {import('../common/removal.js').RemovalProperties['headings']} */
+const HEADINGS = {preview: (what) => t('recall.recalls', {what}), done: (what) => t('recall.recalled', {what})};
+
+/** @param {Retained} retained */
+function retainedNotice({count, complete, filters}) {
+  return html`${count > 0 && html`<${Notice} kind="warning" title=${t('recall.retained', {n: count})}>
+      ${filters.map((filter) => html`<div><${Said} text=${filter} /></div>`)}<//>`}
+    ${!complete && html`<${Notice} kind="warning" title=${t('recall.retainedIncomplete')} />`}`;
+}
+
+/** @param {Staying & {retained?: Retained}} response */
+function staying({sent, newer, delayedKept, skipped, retained}) {
   return html`<p>${t('recall.sent', {n: sent})}</p>
     ${newer > 0 && html`<${Notice} kind="warning" title=${t('recall.newer', {n: newer})} />`}
     ${delayedKept > 0 && html`<${Notice} kind="warning" title=${t('recall.delayedKept', {n: delayedKept})} />`}
-    ${skipped > 0 && html`<${Notice} kind="warning" title=${t('recall.skipped', {n: skipped})} />`}`;
+    ${skipped > 0 && html`<${Notice} kind="warning" title=${t('recall.skipped', {n: skipped})} />`}
+    ${retained && retainedNotice(retained)}`;
 }
 
 /** @param {{parameters: Record<string, string>, mayChange: boolean}} properties */
@@ -61,5 +73,5 @@ export function Recall({parameters, mayChange}) {
       <div class="actions"><button class="main" disabled=${!fields.id && !fields.filter}>${t('recall.preview')}</button></div>
     </form>` : html`<p>${t('recall.denied')}</p>`}<//>
     ${opened && html`<${RemovalDialog} sliced title=${t('recall.title')} targets=${[opened]} newMessages="withNewMessages"
-      remark=${staying} close=${() => open(null)} />`}`;
+      headings=${HEADINGS} remark=${staying} close=${() => open(null)} />`}`;
 }
