@@ -24,6 +24,7 @@ import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.RankedQuery;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.command.SessionSelection;
 import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.command.SpaceCommand;
 import io.covey.bucket.model.BucketLimits;
@@ -37,6 +38,8 @@ import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SharedStrategy;
 import io.covey.bucket.model.UnknownFormatException;
+import io.covey.bucket.model.migration.ImportItem;
+import io.covey.bucket.model.recall.RecallSelector;
 import io.covey.bucket.tenant.DeferralPath;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -54,6 +57,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -171,6 +175,13 @@ class BatchCodecTest {
             command = i == BATCHES - 11 ? new Command.FinishRetained("c0", 1, List.of("a")) : command;
             command = i == BATCHES - 5 ? new MaintenanceCommand.ReadDelayed(new DelayedKey(i, 1)) : command;
             command = i > BATCHES - 100 && i % 3 == 0 ? random.move(i, i) : command;
+            command = i == BATCHES - 16
+                    ? new MaintenanceCommand.Recall(
+                            i, new RecallSelector("i", "a/#", "", i), new SessionSelection("c*", true, -1), true, false)
+                    : command;
+            command = i == BATCHES - 17
+                    ? new MaintenanceCommand.ImportStep(new UUID(1, 2), 0, 1, false, new ImportItem.Marker())
+                    : command;
             if (i % 7 == 0 && command instanceof Command.Append plain) {
                 command = i % 2 == 0
                         ? new Command.Append(plain.message(), plain.publisher(), plain.origin(), plain.shared(), i)
