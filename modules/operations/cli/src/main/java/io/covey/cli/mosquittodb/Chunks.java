@@ -5,6 +5,7 @@ import io.covey.protocol.Utf8;
 import io.covey.protocol.codec.UntrustedProperties;
 import io.covey.protocol.topic.TopicFilters;
 import java.nio.ByteBuffer;
+import java.util.stream.IntStream;
 
 /**
  * Decodes the chunks of a mosquitto.db of version 5 or 6. Lengths and identifiers are big-endian. Times and message ids
@@ -92,7 +93,16 @@ final class Chunks {
         int port = version >= WITH_USERS ? in.getChar() : 0;
         int userBytes = version >= WITH_USERS ? in.getChar() : 0;
         padding(in, in.remaining() - idBytes - userBytes);
-        return new Client(text(in, idBytes), text(in, userBytes), expirySeconds, expiresEpochSeconds, port);
+        return new Client(text(in, idBytes), user(in, userBytes), expirySeconds, expiresEpochSeconds, port);
+    }
+
+    /**
+     * Reads a client's user name. For an anonymous client, Mosquitto 2.0.11 can write the previous client's name with a
+     * byte-swapped length, so that its terminating zero and arbitrary memory follow. No valid name contains a zero.
+     */
+    private static String user(ByteBuffer in, int length) {
+        byte[] name = bytes(slice(in, length));
+        return IntStream.range(0, length).anyMatch(i -> name[i] == 0) ? "" : Utf8.decode(name);
     }
 
     static StoredMessage message(ByteBuffer in) {

@@ -7,6 +7,7 @@ import io.covey.it.migration.MosquittoFiles;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.testkit.Fuzz;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -61,6 +62,19 @@ class MosquittoDatabaseFuzzTest {
                         64 << 10,
                         16 << 20)
                 .run(MosquittoDatabaseFuzzTest::takes);
+    }
+
+    @Test
+    void theMemoryThatMosquittoSavesAsAnAnonymousClientsNameIsNoUser() throws IOException {
+        try (InputStream in = MosquittoFiles.class.getResourceAsStream("mosquitto-2.0.11-mixed-users.db")) {
+            MosquittoDatabase database = new MosquittoDatabase(MemorySegment.ofArray(in.readAllBytes()));
+
+            // The client c was anonymous too, but its record is exactly that of a client of the user bob.
+            assertThat(database.sessions())
+                    .map(session ->
+                            session.client().clientId() + ":" + session.client().user())
+                    .containsExactly("a:bob", "b:", "c:bob", "d:", "e:bob", "f:alice", "g:", "h:carol");
+        }
     }
 
     @Test
