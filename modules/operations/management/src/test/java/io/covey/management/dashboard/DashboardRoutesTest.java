@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class DashboardRoutesTest {
     private static final Pattern FILE = Pattern.compile("(?:href|src)=\"(ui/[^\"]+)\"");
-    private static final Pattern IMPORT = Pattern.compile("(?<!\\.)(?:from|import)\\s*[\"']([^\"']+)[\"']");
+    private static final Pattern IMPORT = Pattern.compile("(?<![.\"])(?:from|import)\\s*[\"']([^\"']+)[\"']");
 
     private TestPort port;
 
