@@ -117,6 +117,8 @@ class PrometheusTest {
                 "covey_tenant_messages_total", // TenantCountersTest
                 "covey_tenant_payload_bytes_total",
                 "covey_source_lag_offsets", // only once measured
+                "covey_group_history_bytes", // only for a group with a history
+                "covey_group_history_age_seconds",
                 "covey_validation_checks_total", // MessageValidationTest
                 "covey_validation_failures_total",
                 "covey_sink_missing", // MissingSinksTest
