@@ -154,31 +154,30 @@ class LibraryStoriesTest {
     @EnumSource(Library.class)
     void retainedMessagesComeOnEverySubscribe(Library library) throws Exception {
         String topic = "retained/" + library;
-        try (Tap tap = new Tap(library.mqtt, node.mqttPort());
-                LibraryClient client = library.connected(Setup.persistent(tap.port(), name("r", library)))) {
-            client.publish(topic, "kept", 1, true);
-            for (int i = 0; i < 2; i++) {
-                client.subscribe(topic, 1);
-                assertThat(Waiting.take(client.messages(), 1)).containsExactly(new Arrived(topic, "kept", 1, true));
+        try (Tap tap = new Tap(library.mqtt, node.mqttPort())) {
+            Setup setup = Setup.persistent(tap.port(), name("r", library));
+            try (LibraryClient client = library.connected(setup)) {
+                client.publish(topic, "kept", 1, true);
+                for (int i = 0; i < 2; i++) {
+                    client.subscribe(topic, 1);
+                    assertThat(Waiting.take(client.messages(), 1)).containsExactly(new Arrived(topic, "kept", 1, true));
+                }
+                client.disconnect();
             }
-            // A round trip flushes the PUBACK. Paho can hang in its reconnect if one is queued after the link is cut.
-            client.publish("flush/" + library, "", 1, false);
-            int links = tap.links().size();
-            tap.refuse();
-            tap.allow();
-            Waiting.until(
-                    "connected again",
-                    () -> tap.links().size() > links && tap.lastLink().isAccepted());
-            assertThat(tap.lastLink().sessionPresent()).isEqualTo(library.mqtt != Mqtt.V31);
-            Waiting.untilDone("subscribes again", () -> client.subscribe(topic, 1));
-            // Beside what may come again because its acknowledgement was lost.
-            Waiting.until(
-                    "the retained message of the last SUBSCRIBE",
-                    () -> tap.lastLink().publishes().stream()
-                                    .filter(packet -> !packet.dup() && packet.retain())
-                                    .count()
-                            == 1);
-            client.publish(topic, "", 1, true);
+            // A new instance, because Paho's own reconnect can hang before its CONNECT if the link is cut just after a
+            // delivery.
+            try (LibraryClient client = library.connected(setup)) {
+                assertThat(tap.lastLink().sessionPresent()).isEqualTo(library.mqtt != Mqtt.V31);
+                client.subscribe(topic, 1);
+                // Beside what may come again because its acknowledgement was lost.
+                Waiting.until(
+                        "the retained message of the last SUBSCRIBE",
+                        () -> tap.lastLink().publishes().stream()
+                                        .filter(packet -> !packet.dup() && packet.retain())
+                                        .count()
+                                == 1);
+                client.publish(topic, "", 1, true);
+            }
         }
     }
 }
