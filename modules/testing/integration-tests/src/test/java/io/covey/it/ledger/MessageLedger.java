@@ -217,7 +217,7 @@ public final class MessageLedger {
         inboxes.get(receiver).accounts.values().forEach(account -> account.setDenied(denied));
     }
 
-    /** Records that an action is about to purge this many messages, which nodes report as deleted. */
+    /** Records that an action is about to purge or recall this many messages, which nodes report as deleted or cancelled. */
     public synchronized void purging(int count) {
         purged += count;
     }
@@ -225,7 +225,7 @@ public final class MessageLedger {
     /** Records drops that a node has reported. */
     public synchronized void reported(String reason, long count) {
         reported.merge(reason, count, Long::sum);
-        boolean wasPurged = reason.equals("deleted") && reportedDrops(reason) <= purged;
+        boolean wasPurged = (reason.equals("deleted") || reason.equals("cancelled")) && reportedDrops(reason) <= purged;
         if (!reason.equals("expired") && !wasPurged && !(reason.equals("not_authorized") && wasDenied)) {
             violation("dropped without cause: reason=" + reason + " count=" + count);
         }

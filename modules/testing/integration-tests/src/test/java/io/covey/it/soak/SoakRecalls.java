@@ -31,6 +31,7 @@ final class SoakRecalls {
             ROLLOUT.publish(backend);
             backend.disconnect();
         }
+        site.ledger.purging(ROLLOUT.fleet().size() + ROLLOUT.commanded());
         assertThat(recall(first, true)).isEqualTo(ROLLOUT.fleet().size());
         assertThat(recall(first, false)).isEqualTo(ROLLOUT.commanded());
         SoakNodeActions.kill(site, 1);
@@ -43,6 +44,7 @@ final class SoakRecalls {
                 device.disconnect();
             }
         }
+        site.ledger.purging(2 * (ROLLOUT.fleet().size() - ROLLOUT.commanded())); // the other broadcasts
         site.tasks.await("the sessions are deleted", () -> {
             site.cluster.node(node).delete(ALL);
             return new JsonObject(site.cluster.node(node).get(ALL)).getInteger("selected", -1) == 0;
