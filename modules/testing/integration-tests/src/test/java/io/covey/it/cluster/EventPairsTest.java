@@ -135,9 +135,17 @@ class EventPairsTest {
     @MethodSource("pairs")
     void aHealthyMajorityServes(Pair pair) throws Exception {
         if (pair.operation == Operation.UPGRADE) {
-            holdFormatOn(OPERATED, String.valueOf(FormatVersion.OLDEST));
+            useFormat(String.valueOf(FormatVersion.OLDEST));
         }
         start();
+        if (pair.operation == Operation.UPGRADE) {
+            useFormat("auto");
+            for (int node : List.of(WITNESS, FAULTY)) {
+                cluster.node(node).terminate();
+                cluster.restart(node);
+                awaitSafe(3);
+            }
+        }
         if (pair.operation == Operation.DRAIN) {
             cluster.launch(SPARE);
             awaitSafe(4);
@@ -164,19 +172,14 @@ class EventPairsTest {
         traffic.finishAndVerify(400);
     }
 
-    private void holdFormatOn(int holder, String version) {
-        cluster.configure(node ->
-                List.of("cluster.backup-count=1", "cluster.format-version=" + (node == holder ? version : "auto")));
+    private void useFormat(String version) {
+        cluster.configure(node -> List.of("cluster.backup-count=1", "cluster.format-version=" + version));
     }
 
     private void begin(Operation operation) throws Exception {
         switch (operation) {
             case START -> cluster.node(OPERATED).kill();
-            case RESTART -> cluster.node(OPERATED).terminate();
-            case UPGRADE -> {
-                cluster.node(OPERATED).terminate();
-                holdFormatOn(OPERATED, "auto");
-            }
+            case RESTART, UPGRADE -> cluster.node(OPERATED).terminate();
             case JOIN -> cluster.launch(SPARE);
             case DRAIN -> cluster.node(SPARE).post("/api/v1/node/drain?deadline=60");
             case BACKUP ->
