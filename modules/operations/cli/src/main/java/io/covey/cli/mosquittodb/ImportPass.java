@@ -44,7 +44,7 @@ final class ImportPass implements ItemConverter.Target {
     private final Map<String, Long> omitted = new TreeMap<>();
     private final List<String> problems = new ArrayList<>();
     private long problemCount;
-    /** The outcome of the latest session. A dry run cannot tell that its further items share a failure. */
+    /** The outcome of the latest session. A dry run cannot detect that its further items share a failure. */
     private MigrationOutcome ofSession = new MigrationOutcome("imported", null);
 
     ImportPass(ManagementClient node, String importId, boolean dryRun) {
