@@ -489,7 +489,7 @@ groups:
           severity: page
         annotations:
           summary: "{{ or $labels.pod $labels.instance }} lacks sink {{ $labels.sink }}"
-          description: "Other nodes have this sink, but it misses the messages that are published on this node. Configure it on every node, and keep its queues."
+          description: "Other nodes have this sink, but this node does not deliver its rows. If it is disabled here, it also misses the messages that are published on this node. Configure it on every node, and keep its queues."
 
       - alert: CoveyTenantNearQuota
         expr: max by (namespace, job, tenant, quota) (covey_tenant_usage{job="covey"} / covey_tenant_quota{job="covey"}) > 0.9

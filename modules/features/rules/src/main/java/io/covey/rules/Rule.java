@@ -99,6 +99,13 @@ public final class Rule {
         return new Rule(topicFilters, List.of(), output, input -> List.of(Row.ofMessage(input)));
     }
 
+    /** Returns a rule that fails with this error on every message on these topics. */
+    public static Rule failing(List<String> topicFilters, String error) {
+        return new Rule(topicFilters, List.of(), new OutputColumns(topicFilters, RuleInput.COLUMNS), input -> {
+            throw new RuleException(RuleException.Reason.PLUGIN_ERROR, error);
+        });
+    }
+
     /** Returns why a rule cannot select from this Topic Filter, or null if it can. */
     static @Nullable String problemOf(String filter) {
         String quoted = "\"" + Values.excerpt(filter) + "\"";

@@ -7,6 +7,7 @@ import io.covey.config.ConfigurationException;
 import io.covey.deadletter.DeadLetterMonitor;
 import io.covey.deadletter.DeadLetterQueue;
 import io.covey.deadletter.DeadLetterQueueId.Owner;
+import io.covey.rules.expression.FunctionTable;
 import io.covey.targets.SinkExtensions;
 import java.util.Collections;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +35,12 @@ public final class Sinks {
     private static final Logger LOG = LoggerFactory.getLogger(Sinks.class);
 
     private final Environment environment;
+    /** The sinks of this node's configuration. */
     private volatile Map<String, Sink> sinks = Map.of();
+    /** Those, and the sinks for which this node only queues rows. */
+    private Map<String, Sink> all = Map.of();
+
+    private List<SinkSettings> ofPeers = List.of();
     private volatile @Nullable Node node;
     private volatile @Nullable Supervisor supervisor;
 
@@ -58,13 +65,22 @@ public final class Sinks {
 
     public Sinks(List<SinkSettings> settings, Environment environment) {
         this.environment = environment;
-        this.sinks = merge(settings);
+        use(settings);
+    }
+
+    private void use(List<SinkSettings> own) {
+        Set<String> names = own.stream().map(SinkSettings::name).collect(Collectors.toSet());
+        all = merge(Stream.concat(own.stream(), ofPeers.stream().filter(each -> !names.contains(each.name)))
+                .toList());
+        Map<String, Sink> configured = new TreeMap<>(all);
+        configured.keySet().retainAll(names);
+        sinks = Collections.unmodifiableMap(configured);
     }
 
     private Map<String, Sink> merge(List<SinkSettings> settings) {
         Map<String, Sink> merged = new TreeMap<>();
         for (SinkSettings each : settings) {
-            Sink before = sinks.get(each.name);
+            Sink before = all.get(each.name);
             if (before == null || !before.settings().warnings().equals(each.warnings())) {
                 each.warnings().forEach(LOG::warn);
             }
@@ -104,13 +120,30 @@ public final class Sinks {
     /** Applies new settings. The rules apply to every publish that arrives after the call. */
     public synchronized void configure(List<SinkSettings> settings) {
         Map<String, Sink> before = sinks;
-        sinks = merge(settings);
+        use(settings);
         logChanges(before, sinks);
         installRules();
         Supervisor running = supervisor;
         if (running != null) {
-            running.configure(sinks);
+            running.configure(all);
         }
+    }
+
+    /** Sets the rules of the other nodes' sinks. This node queues the rows of those that it lacks (ADR 0052). */
+    public synchronized void usePeerRules(List<SinkRule> rules, FunctionTable functions) {
+        ofPeers = rules.stream().map(rule -> rule.toSettings(functions)).toList();
+        if (all.size() > sinks.size() || rules.stream().anyMatch(rule -> !sinks.containsKey(rule.name()))) {
+            configure(sinks.values().stream().map(Sink::settings).toList());
+        }
+    }
+
+    /** Returns the rules of this node's enabled sinks, sorted by name. */
+    public List<SinkRule> rules() {
+        return sinks.values().stream()
+                .map(Sink::settings)
+                .filter(each -> each.selection.enabled())
+                .map(SinkRule::of)
+                .toList();
     }
 
     private static void logChanges(Map<String, Sink> before, Map<String, Sink> now) {
@@ -147,7 +180,7 @@ public final class Sinks {
 
     private void installRules() {
         Node current = node;
-        List<Sink> enabled = sinks.values().stream()
+        List<Sink> enabled = all.values().stream()
                 .filter(sink -> sink.settings().selection.enabled())
                 .toList();
         for (SinkPort port : current == null ? List.<SinkPort>of() : current.sinkPorts()) {
@@ -165,7 +198,7 @@ public final class Sinks {
         if (current != null && supervisor == null) {
             Supervisor started = new Supervisor(current, environment);
             supervisor = started;
-            started.start(sinks);
+            started.start(all);
         }
     }
 

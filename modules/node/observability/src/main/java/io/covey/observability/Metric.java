@@ -358,7 +358,7 @@ public enum Metric {
             Kind.GAUGE,
             "covey_sink_missing",
             "1 for a sink that another node has enabled and this node has not",
-            "The sink misses the messages that are published on this node. Configure it on every node.",
+            "This node queues the rows unless it has disabled the sink. Configure the sink on every node.",
             "sink"),
     SINK_ORPHANED_ROWS(
             Kind.GAUGE,

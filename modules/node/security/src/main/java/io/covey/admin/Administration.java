@@ -41,6 +41,8 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
     static final long POLL_MILLIS = 5_000;
 
     private static final long LOAD_RETRY_MILLIS = 100;
+    /** The other nodes usually reload at the same time, and have stored their settings after this delay. */
+    private static final long PEERS_MILLIS = 500;
     /** Changes of spread users within this time share one scan of the connections. */
     private static final long REVOCATION_MILLIS = 20;
 
@@ -76,6 +78,7 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
 
     private volatile int loadsDone = -1;
     private volatile @Nullable PasswordRehasher rehasher;
+    private volatile @Nullable PeerSettings peers;
 
     /** The id that this node's bridges use while none is stored, or the empty string. */
     private volatile String proposedBridgeId = "";
@@ -224,6 +227,22 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
         unavailable = "";
         overrides.reconcile();
         aclHistory.save(userRecords, node.access().hasNodeWideRules());
+        PeerSettings shared = peers;
+        if (shared != null && shared.reconcile() && !thread.isShutdown()) {
+            var unused = thread.schedule(this::poll, PEERS_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** Exchanges a node's settings with the other nodes, if it has any. Call it once, before {@link #load}. */
+    public void shareSettings(PeerSettings.Node own) {
+        peers = isClustered ? new PeerSettings(store, own) : null;
+    }
+
+    /** Starts storing the shared settings, because they may have changed. */
+    public void settingsChanged() {
+        if (peers != null && !thread.isShutdown()) {
+            thread.execute(this::poll);
+        }
     }
 
     private void onRulesRecorded() {

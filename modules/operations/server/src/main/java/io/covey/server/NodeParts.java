@@ -31,6 +31,7 @@ import io.covey.server.integration.NodeBridges;
 import io.covey.server.integration.NodeGroups;
 import io.covey.server.integration.NodeSinks;
 import io.covey.server.integration.NodeSources;
+import io.covey.server.integration.SharedSettings;
 import io.covey.server.management.AuthCacheSync;
 import io.covey.server.management.ManagementPort;
 import io.covey.server.management.NodeAdministration;
@@ -129,6 +130,7 @@ final class NodeParts {
         administration
                 .state()
                 .usePasswords(passwords, settings.configuration().get(AuthKeys.REHASH_PASSWORDS), this::countRehashes);
+        administration.state().shareSettings(new SharedSettings(settings.nodeName(), running, sinks, groups));
         metrics.addFormatVersion(() -> running.serving() == null ? 0 : administration.formatVersion());
         this.sources = new NodeSources(
                 settings, sinks.deadLetters(), new ClusterSourceStore(administration.state(), backend::dataId));

@@ -99,6 +99,7 @@ record ReloadTargets(NodeParts node) implements Reload.Reloadable {
             node.settings.plugins().use(functions);
             applySinks.run();
             applySources.run();
+            node.administration.state().settingsChanged(); // the groups have been applied too
         };
     }
 

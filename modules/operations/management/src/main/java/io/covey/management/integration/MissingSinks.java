@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the sinks that other nodes have and this node lacks. They miss every message that is published here, and nothing
- * else would show that. Confined to the management event loop, except for {@link #report}.
+ * Finds the sinks that other nodes have and this node lacks. This node queues their rows, but cannot deliver
+ * them. Confined to the management event loop, except for {@link #report}.
  */
 public final class MissingSinks {
     /** The interval at which {@link #poll} must be called. */
@@ -57,7 +57,7 @@ public final class MissingSinks {
         peerBySink.forEach((sink, peer) -> {
             if (!missing.contains(sink)) {
                 LOG.error(
-                        "a sink of another node is missing here, and gets no message that is published on this node;"
+                        "a sink of another node is missing or disabled here;"
                                 + " sink={} configuredOn={}; configure it on every node, and keep its queues",
                         sink,
                         peer);

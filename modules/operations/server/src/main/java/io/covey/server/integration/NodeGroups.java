@@ -4,13 +4,18 @@ import io.covey.broker.Node;
 import io.covey.broker.declared.DeclaredGroup;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.config.Configuration;
+import io.covey.config.Key;
+import io.covey.config.SharedSubscriptionKeys.Declared;
 import io.covey.deadletter.DeadLetterMonitor;
 import io.covey.deadletter.DeadLetterQueueId.Owner;
 import io.covey.server.settings.GroupReader;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,14 +31,24 @@ public final class NodeGroups {
 
     private Map<String, GroupDeclaration> configured;
     private Set<String> historyDisabled;
+    private Configuration configuration;
+    /** The longest retention in the files of the other nodes, by filter. */
+    private Map<String, GroupRetention> ofPeers = Map.of();
+    /** The configured groups with that retention, as last passed to the node. */
+    private Map<String, GroupDeclaration> effective;
+    /** The filters of the groups that have had a history in this process. */
+    private final Set<String> hadHistory = new HashSet<>();
+
     private @Nullable Node node;
 
     /** Whether the current incarnation's first declarations are stored; null until the wait for them has begun. */
     private @Nullable AtomicBoolean stored;
 
     public NodeGroups(Configuration started) {
+        configuration = started;
         configured = GroupReader.declarations(started);
         historyDisabled = GroupReader.historyDisabled(started);
+        effective = withPeerRetention();
     }
 
     /** Returns the configured declarations by {@code $share/name/filter}. */
@@ -66,7 +81,7 @@ public final class NodeGroups {
         node = incarnation;
         stored = null;
         incarnation.declaredGroups().warnWith(LOG::warn);
-        incarnation.declareGroups(configured, historyDisabled);
+        incarnation.declareGroups(effective, historyDisabled);
     }
 
     /**
@@ -101,17 +116,68 @@ public final class NodeGroups {
     public Runnable prepare(Configuration now) {
         Map<String, GroupDeclaration> changed = GroupReader.declarations(now);
         Set<String> disabled = GroupReader.historyDisabled(now);
-        return () -> apply(changed, disabled);
+        return () -> apply(now, changed, disabled);
     }
 
-    private synchronized void apply(Map<String, GroupDeclaration> changed, Set<String> disabled) {
-        if (changed.equals(configured) && disabled.equals(historyDisabled)) {
-            return;
-        }
+    /** Returns the retention of the groups that files declare, by filter. */
+    synchronized Map<String, GroupRetention> fileRetention() {
+        Map<String, GroupRetention> byFilter = new TreeMap<>();
+        configured.forEach((filter, group) -> {
+            if (!isOverridden(Declared.FILTER, group)) {
+                byFilter.put(filter, GroupRetention.of(group));
+            }
+        });
+        return byFilter;
+    }
+
+    /** Sets the longest retention of each group on the other nodes, which a shorter one in this file does not lower. */
+    synchronized void usePeerRetention(Map<String, GroupRetention> longest) {
+        ofPeers = longest;
+        apply(configuration, configured, historyDisabled);
+    }
+
+    private Map<String, GroupDeclaration> withPeerRetention() {
+        Map<String, GroupDeclaration> byFilter = new TreeMap<>();
+        configured.forEach((filter, group) -> {
+            GroupRetention own = GroupRetention.of(group);
+            GroupRetention longest = own.orLonger(ofPeers.getOrDefault(filter, own));
+            if (own.historySeconds() > 0) {
+                hadHistory.add(filter);
+            }
+            // A file that has never mentioned the history leaves the stored one as it is.
+            boolean setsHistory = hadHistory.contains(filter) || historyDisabled.contains(filter);
+            GroupRetention kept = new GroupRetention(
+                    (isOverridden(Declared.HISTORY, group) || !setsHistory ? own : longest).historySeconds(),
+                    isOverridden(Declared.HISTORY_BYTES, group)
+                            ? configuration.get(Declared.HISTORY_BYTES.named(group.name()))
+                            : longest.historyBytes(),
+                    (isOverridden(Declared.MAX_AGE, group) ? own : longest).ageSecondsMax());
+            byFilter.put(filter, kept.applyTo(group));
+        });
+        return byFilter;
+    }
+
+    private boolean isOverridden(Key<?> key, GroupDeclaration group) {
+        return Configuration.RUNTIME_OVERRIDE.equals(configuration.source(key.named(group.name())));
+    }
+
+    private synchronized void apply(Configuration now, Map<String, GroupDeclaration> changed, Set<String> disabled) {
+        Map<String, GroupDeclaration> before = effective;
+        Map<String, GroupDeclaration> configuredBefore = configured;
+        Set<String> disabledBefore = historyDisabled;
+        configuration = now;
         configured = changed;
         historyDisabled = disabled;
-        if (node != null) {
-            node.declareGroups(changed, disabled);
+        effective = withPeerRetention();
+        effective.forEach((filter, group) -> {
+            GroupDeclaration own = changed.get(filter);
+            if (!group.equals(own)
+                    && !(group.equals(before.get(filter)) && Objects.equals(own, configuredBefore.get(filter)))) {
+                LOG.info("keeping a group's longer history or max-age until no node has it; group={}", group.name());
+            }
+        });
+        if (node != null && !(effective.equals(before) && disabled.equals(disabledBefore))) {
+            node.declareGroups(effective, disabled);
             if (node.state().isConfigured() && !changed.isEmpty()) {
                 watch(node, () -> {});
             }

@@ -3,6 +3,7 @@ package io.covey.server.integration;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.SharedSubscriptionKeys;
+import io.covey.config.SinkKeys;
 import io.covey.deadletter.ClientDeadLetters;
 import io.covey.deadletter.DeadLetterMonitor;
 import io.covey.local.QueueSpill;
@@ -12,6 +13,7 @@ import io.covey.rules.value.RuleException;
 import io.covey.server.backend.Backend;
 import io.covey.server.settings.LimitReader;
 import io.covey.server.settings.ServerSettings;
+import io.covey.sink.SinkRule;
 import io.covey.sink.SinkSettings;
 import io.covey.sink.SinkStatus;
 import io.covey.sink.Sinks;
@@ -20,10 +22,12 @@ import io.covey.targets.SinkExtensions;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +43,9 @@ public final class NodeSinks {
     private final Sinks sinks;
     private final boolean spills;
     private volatile String dataId = "";
+    /** The sinks that overrides define. Every node reads those itself. */
+    private volatile Set<String> overridden = Set.of();
+
     private boolean served;
     private boolean configured;
 
@@ -171,7 +178,24 @@ public final class NodeSinks {
         } catch (StorageException failure) {
             throw new ConfigurationException("cannot start the sinks: " + failure.getMessage());
         }
-        return () -> sinks.configure(changed);
+        Set<String> byOverride = now.names(SinkKeys.SECTION).stream()
+                .filter(name -> Configuration.RUNTIME_OVERRIDE.equals(now.source(SinkKeys.TYPE.named(name))))
+                .collect(Collectors.toSet());
+        return () -> {
+            overridden = byOverride;
+            sinks.configure(changed);
+        };
+    }
+
+    /** Returns the rules of the enabled sinks that other nodes may lack. */
+    List<SinkRule> fileRules() {
+        return sinks.rules().stream()
+                .filter(rule -> !overridden.contains(rule.name()))
+                .toList();
+    }
+
+    void usePeerRules(List<SinkRule> rules) {
+        sinks.usePeerRules(rules, settings.plugins().functions());
     }
 
     /** Stops the workers, and waits briefly for their writes, which the next worker would otherwise send again. */
