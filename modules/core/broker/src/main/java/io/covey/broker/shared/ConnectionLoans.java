@@ -226,6 +226,6 @@ final class ConnectionLoans {
         }
         open.stream()
                 .filter(each -> each.retries() == null && each.isSentAt(QoS.EXACTLY_ONCE))
-                .forEach(LentMessage::completed); // [MQTT-4.8.2-5]
+                .forEach(each -> each.unacknowledged(LentMessage.INTERRUPTED)); // [MQTT-4.8.2-5]
     }
 }
