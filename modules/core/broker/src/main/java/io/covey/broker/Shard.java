@@ -230,7 +230,7 @@ final class Shard implements ShardLifecycle {
         this.channels = new Channels(self, loop, link, state, drops);
         this.registry = new ConnectionRegistry<>(lanes.count());
 
-        PublishDeduplicator recent = new PublishDeduplicator();
+        PublishDeduplicator recent = new PublishDeduplicator(memory::qos2BytesMax, memory::addConnectionBytes);
         this.local = new LocalDelivery(subscriptions, recent);
         this.systemTopics = new SystemTopics(local);
         this.hints = new HintRouter(self, new Hints(loop, link), registry);

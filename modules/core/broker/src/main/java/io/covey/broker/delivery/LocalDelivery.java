@@ -99,6 +99,11 @@ public final class LocalDelivery {
         return local.receivers;
     }
 
+    /** Records that a source resends nothing below the floor of this id. */
+    public void advanceWatermark(DeduplicationId watermark) {
+        recent.isDuplicate(watermark);
+    }
+
     /** Returns the origin of the publish that is being delivered to this shard's connections, or null. */
     public @Nullable DeduplicationId deliveringOrigin() {
         return deliveringOrigin;

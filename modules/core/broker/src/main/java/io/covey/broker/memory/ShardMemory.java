@@ -20,6 +20,7 @@ public final class ShardMemory {
     /** Other threads see traffic in steps of this size, which keeps volatile writes off the hot path. */
     private static final long STEP_BYTES = 16 << 10;
 
+    private static final int QOS2_DIVISOR = 16;
     private static final int SWEEP_MICROS = 1_000_000;
 
     /** Stored data can fill a small heap between two sweeps, so large buffers are checked at this interval. */
@@ -103,8 +104,14 @@ public final class ShardMemory {
         };
     }
 
+    /** Returns this shard's memory for the unfinished QoS 2 flows that have reached its transient sessions. */
+    public long qos2BytesMax() {
+        return account.limit() / QOS2_DIVISOR / Math.max(1, account.shards().size());
+    }
+
+    /** Charges or releases memory that counts as connections. */
     @SuppressWarnings("NonAtomicVolatileUpdate") // only this loop writes it
-    void addConnectionBytes(int added) {
+    public void addConnectionBytes(long added) {
         connectionBytes = connectionBytes + added;
     }
 

@@ -35,7 +35,7 @@ public final class DispatchedWills {
     private static final int RESEND_MILLIS = 2_000;
 
     /** No Topic Filter matches it, so a marker reaches no client. */
-    private static final Message MARKER =
+    static final Message MARKER =
             new Message("$share/will", new byte[0], QoS.AT_LEAST_ONCE, false, Properties.EMPTY, 0, Message.NEVER);
 
     private final EventLoop loop;

@@ -58,7 +58,8 @@ final class MixedQosOrder {
     }
 
     private boolean awaitChannels(String topic) {
-        if ((channelledTopics & (1L << topic.hashCode())) != 0 && fanOut.partitions(topic).length > 0) {
+        if ((channelledTopics & (1L << topic.hashCode())) != 0
+                && fanOut.destinations(topic).numbered().partitions().length > 0) {
             channelledTopics = 0;
             awaitsChannels = true;
             fanOut.afterChannels(() -> {
