@@ -81,14 +81,28 @@ class GuaranteesTest {
         return false;
     }
 
-    @Test
-    void everyRowAboutAFaultNamesItsTest() {
-        List<String> rows = lines.stream()
-                .dropWhile(line -> !line.startsWith("## Faults"))
+    private List<String> rowsOf(String heading) {
+        return lines.stream()
+                .dropWhile(line -> !line.startsWith(heading))
                 .skip(1)
                 .takeWhile(line -> !line.startsWith("## "))
-                .filter(line -> line.startsWith("| ") && !line.startsWith("| Fault |"))
+                .filter(line -> line.startsWith("| "))
+                .skip(1)
                 .collect(Collectors.toList());
+    }
+
+    @Test
+    void everyClaimOfThePromiseIsInTheReadmeAndNamesItsTest() throws IOException {
+        String readme = Files.readString(ROOT.resolve("README.md")).replaceAll("\\s+", " ");
+        List<String> rows = rowsOf("## The promise");
+
+        assertThat(rows).hasSizeGreaterThan(5).allMatch(row -> TEST.matcher(row).find(), "names a test");
+        assertThat(rows).allSatisfy(row -> assertThat(readme).containsIgnoringCase(row.split("\\|", -1)[1].strip()));
+    }
+
+    @Test
+    void everyRowAboutAFaultNamesItsTest() {
+        List<String> rows = rowsOf("## Faults");
         assertThat(rows).hasSizeGreaterThan(10);
         assertThat(rows).allMatch(row -> TEST.matcher(row).find(), "names a test");
     }

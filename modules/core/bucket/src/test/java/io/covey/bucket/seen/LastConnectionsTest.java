@@ -318,14 +318,17 @@ class LastConnectionsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "true, false, 10.20.%d.%d:54321",
-        "true, true, 10.20.%d.%d:54321",
-        "true, true, '[2001:db8:1234:5678:9abc:def0:%x:%x]:54321'",
-        "false, false, 10.20.%d.%d:54321"
+        "true, false, 10.20.%d.%d:54321, 64",
+        "true, true, 10.20.%d.%d:54321, 64",
+        "true, true, '[2001:db8:1234:5678:9abc:def0:%x:%x]:54321', 64",
+        "false, false, 10.20.%d.%d:54321, 64",
+        "false, true, '[2001:db8:1234:5678:9abc:def0:%x:%x]:54321', 128"
     })
-    void anOfflineDeviceTakesAtMost64BytesOfHeap(boolean persistent, boolean withCertificate, String address) {
+    void anOfflineDeviceTakesLittleHeapAndIsChargedForIt(
+            boolean persistent, boolean withCertificate, String address, long bytesMax) {
         int devices = 8_000;
         long[] heap = new long[2];
+        long[] charged = new long[2];
         for (int recorded = 0; recorded < 2; recorded++) {
             bucket = new TestBucket();
             bucket.nowMillis = 1_800_000_000_000L;
@@ -350,10 +353,13 @@ class LastConnectionsTest {
                         id, persistent ? TestBucket.NEVER_EXPIRES : 0, user, recorded == 0 ? null : origin, 2 * HOUR);
             }
             heap[recorded] = heapOf(bucket.owner);
+            charged[recorded] = bucket.owner.statistics().bytes();
         }
         long perDevice = (heap[1] - heap[0]) / devices;
-        System.out.println("heap per offline device: " + perDevice + " bytes");
-        assertThat(perDevice).isBetween(1L, 64L);
+        long chargedPerDevice = (charged[1] - charged[0]) / devices;
+        System.out.println("heap per offline device: " + perDevice + " bytes, charged: " + chargedPerDevice);
+        assertThat(perDevice).isBetween(1L, bytesMax);
+        assertThat(chargedPerDevice).as("memory account").isGreaterThanOrEqualTo(perDevice * 9 / 10);
     }
 
     /** Measures the heap of several copies, so that the noise of other objects counts less. */
