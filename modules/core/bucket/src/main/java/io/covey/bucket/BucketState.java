@@ -409,6 +409,7 @@ public final class BucketState {
             case LOAD_SPILLED -> spiller.load((MaintenanceCommand.LoadSpilled) command, nowMillis);
             case RANK -> ranked.run((MaintenanceCommand.Rank) command, nowMillis);
             case RANK_SLICE -> sliced.run((MaintenanceCommand.RankSlice) command, nowMillis);
+            case COUNT_TENANT_HISTORY -> tenants.countHistory((MaintenanceCommand.CountTenantHistory) command);
             case READ_TENANTS -> tenants.read((MaintenanceCommand.ReadTenants) command);
             case TRIM_TENANT -> tenants.trim((MaintenanceCommand.TrimTenant) command, nowMillis);
             case PURGE_TENANT_LETTERS -> tenants.purge((MaintenanceCommand.PurgeTenantLetters) command, nowMillis);

@@ -10,6 +10,7 @@ import io.covey.broker.runtime.RepeatingTimer;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.MessageSource;
 import io.covey.broker.waiting.PublishWait;
+import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SpaceCommand;
 import io.covey.bucket.model.DropReport.Cause;
@@ -25,12 +26,10 @@ import io.covey.protocol.QoS;
 import io.covey.protocol.topic.Namespace;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,7 +120,7 @@ public final class QueueGuard implements PublishFeatures.Capacity {
         }
     }
 
-    /** Returns whether nobody would retry the message, so that it omits the blocked partitions instead of being rejected. */
+    /** Returns whether nobody would retry the message, so that it omits the blocked queues instead of being rejected. */
     private static boolean isDroppable(Publication publication) {
         return publication.message.qos() == QoS.AT_MOST_ONCE || publication.owner.skipsBlockedQueues(publication);
     }
@@ -216,7 +215,7 @@ public final class QueueGuard implements PublishFeatures.Capacity {
         private int pending;
         private @Nullable Blocker blocker;
         private boolean applied;
-        private Set<Integer> skipped = Set.of();
+        private Map<Integer, List<QueueSize>> skipped = Map.of();
 
         Check(Publication publication) {
             this.publication = publication;
@@ -252,7 +251,7 @@ public final class QueueGuard implements PublishFeatures.Capacity {
                 measurements.forEach(recent::remove);
             }
             if (blocker != null && isDroppable(publication)) {
-                skipped = blockedPartitions();
+                skipped = blockedQueues();
             }
             measurements.clear();
         }
@@ -276,26 +275,44 @@ public final class QueueGuard implements PublishFeatures.Capacity {
                     .orElse(null);
         }
 
-        private Set<Integer> blockedPartitions() {
-            Set<QueueName> blocked = new HashSet<>();
+        /** A bucket reports only its largest sessions, so each entry has the size from which the others are blocked too. */
+        private Map<Integer, List<QueueSize>> blockedQueues() {
+            Map<QueueName, Long> leastBytes = new HashMap<>();
             for (Shortage shortage : shortages.all()) {
                 sizesUnder(shortage).stream()
                         .filter(size -> shortage.blocks(size, entryBytes))
-                        .forEach(size -> blocked.add(size.queue()));
+                        .forEach(size -> leastBytes.merge(
+                                size.queue(), Math.max(0, shortage.bytesMax(size, entryBytes) + 1), Math::min));
             }
-            Set<Integer> partitions = new HashSet<>();
+            Map<Integer, List<QueueSize>> byPartition = new HashMap<>();
             measurements.forEach((query, measurement) -> {
-                if (Objects.requireNonNull(measurement.sizes).stream()
-                        .anyMatch(size -> blocked.contains(size.queue()))) {
-                    partitions.add(query.partition);
+                for (QueueSize size : Objects.requireNonNull(measurement.sizes)) {
+                    Long least = leastBytes.get(size.queue());
+                    if (least != null) {
+                        byPartition
+                                .computeIfAbsent(query.partition, _ -> new ArrayList<>(1))
+                                .add(new QueueSize(size.queue(), size.activity(), least));
+                    }
                 }
             });
-            return partitions;
+            return byPartition;
         }
 
         @Override
-        public boolean appendsTo(int partition) {
-            return !skipped.contains(partition);
+        public Command.Append restrict(int partition, Command.Append append) {
+            List<QueueSize> blocked = skipped.get(partition);
+            if (blocked == null) {
+                return append;
+            }
+            List<String> groups = new ArrayList<>(append.shared());
+            blocked.stream().map(QueueSize::queue).filter(QueueName::group).forEach(each -> groups.remove(each.name()));
+            return new Command.Append(
+                    append.message(),
+                    append.publisher(),
+                    append.origin(),
+                    groups,
+                    append.fence(),
+                    blocked.stream().filter(each -> !each.queue().group()).toList());
         }
 
         /** A full queue may reject other publishes by itself: it drops QoS 0, and the retries of the rest have ids. */

@@ -92,6 +92,7 @@ record ImportLimits(SessionSettings settings, long nowMillis) {
                                 .toList(),
                         session.fromSequence(),
                         session.toSequence(),
+                        session.unreleased(),
                         capped(session));
             case ImportItem.Queue queue -> new ImportItem.Queue(queue.clientId(), capped(queue));
             case ImportItem.Retained retained ->

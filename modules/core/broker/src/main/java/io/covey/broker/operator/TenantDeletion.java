@@ -44,6 +44,20 @@ public final class TenantDeletion {
                 done);
     }
 
+    /** Counts a tenant's messages in the histories of groups, once per partition. Needs a format version with histories. */
+    public void countHistory(String tenant, Consumer<QueryPage<Long>> done) {
+        PagedQuery.Reader<Long> reader = (partition, after, found) -> lanes.ask(
+                partition,
+                new MaintenanceCommand.CountTenantHistory(tenant),
+                result -> found.accept(new PagedQuery.Slice<>(
+                        List.of((long) ((Result.MessagesDropped) result).messages()), 1, false, "")));
+        queries.submit(
+                new CountingQuery<>(queries.unlessFull(reader), all -> all),
+                queries.allPartitions(),
+                BucketQueries.MILLIS_MAX,
+                done);
+    }
+
     /** Lists the backends, groups, bridges and sinks that still have messages of a tenant, once per partition. */
     public void findHolders(String tenant, Consumer<QueryPage<String>> done) {
         PagedQuery.Reader<String> reader =

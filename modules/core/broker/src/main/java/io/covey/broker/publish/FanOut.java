@@ -13,12 +13,14 @@ import io.covey.broker.shared.SharedFanOut;
 import io.covey.broker.spi.MessageSource;
 import io.covey.broker.tenant.Remainder;
 import io.covey.bucket.command.Command;
+import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.SharedRoute;
+import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -158,14 +160,13 @@ public final class FanOut {
             Command.Append command = appends.withShared(append, i);
             if (publication.hooks.length == 0 && command.shared().isEmpty()) {
                 lane.submit(command, true, publication);
-            } else if (!publication.appendsTo(partition)) {
-                publication.outstanding--;
             } else {
+                Command.Append sent = publication.restrict(partition, command);
                 lane.submit(
-                        command,
+                        sent,
                         true,
                         result -> spread.completed(
-                                publication, publication.fromBucket(partition, command.shared(), result)));
+                                publication, publication.fromBucket(partition, sent.shared(), result)));
             }
             congested = either(congested, lane.congestion());
         }
@@ -259,9 +260,19 @@ public final class FanOut {
         return to.own() || !to.others().isEmpty() || !to.shared().isEmpty();
     }
 
-    /** Returns the partitions that receive a numbered publish on this topic. */
-    int[] partitions(String topic) {
-        return routes.destinations(topic, true).numbered().partitions();
+    /** Returns the destinations of a numbered publish on this topic. */
+    RouteCache.Destinations destinations(String topic) {
+        return routes.destinations(topic, true);
+    }
+
+    /** Notifies this shard and others that a publisher resends nothing below the floor of an id. */
+    void advanceWatermark(DeduplicationId watermark, boolean own, Collection<ShardAddress> others) {
+        if (own) {
+            local.advanceWatermark(watermark);
+        }
+        ShardMessage.Publishes.PublishItem marker =
+                new ShardMessage.Publishes.PublishItem("", DispatchedWills.MARKER, watermark, null);
+        others.forEach(shard -> channels.offer(shard, marker));
     }
 
     /**

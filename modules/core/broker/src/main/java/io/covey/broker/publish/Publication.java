@@ -2,6 +2,7 @@ package io.covey.broker.publish;
 
 import io.covey.broker.spi.MessageSource;
 import io.covey.broker.waiting.PublishWait;
+import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QueueName;
@@ -358,13 +359,12 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
         }
     }
 
-    boolean appendsTo(int partition) {
+    Command.Append restrict(int partition, Command.Append append) {
+        Command.Append restricted = append;
         for (StageHook hook : hooks) {
-            if (!hook.appendsTo(partition)) {
-                return false;
-            }
+            restricted = hook.restrict(partition, restricted);
         }
-        return true;
+        return restricted;
     }
 
     /** Passes a bucket's response through the {@link StageHook}s, and returns the one that counts. */

@@ -91,7 +91,7 @@ public interface PublicationOwner {
         return false;
     }
 
-    /** Reports that a message has {@linkplain #skipsBlockedQueues omitted} a partition. */
+    /** Reports that a message has {@linkplain #skipsBlockedQueues omitted} a queue. */
     default void skipped(Publication publication) {}
 
     /** Returns whether a full sink rejects a message that is otherwise not rejectable, because it is retried. */

@@ -193,7 +193,10 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
         Command receive = new Command.ReceiveQos2(
                 session.clientId(), session.epoch(), publication.packetId, publication.violation != null);
         session.lane().submit(receive, true, result -> {
-            if (result instanceof Result.Qos2Received number) {
+            if (result instanceof Result.Qos2Received known && known.number() == Result.PendingPubrel.IMPORTED) {
+                publication.dropAsDuplicate(); // [MQTT-4.3.3-10]
+                resume.run();
+            } else if (result instanceof Result.Qos2Received number) {
                 publication.origin = DeduplicationId.ofClient(
                         session.clientId(), session.incarnation(), number.number(), number.floor()); // [MQTT-4.3.3-10]
                 publication.resent = number.repeated();
@@ -473,7 +476,7 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
         } else if (publication.isDelayed()) {
             storeDelayed(publication);
         } else if (publication.origin != null && publication.isAccepted()) {
-            watermarks().dispatched(publication, shard.path.fanOut);
+            watermarks().dispatched(publication);
         }
     }
 
@@ -567,8 +570,8 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
 
     private DeduplicationWatermarks watermarks() {
         if (watermarks == null) {
-            watermarks =
-                    new DeduplicationWatermarks(shard.lanes, shard.wheel, session.clientId(), session.incarnation());
+            watermarks = new DeduplicationWatermarks(
+                    shard.lanes, shard.path.fanOut, shard.wheel, session.clientId(), session.incarnation());
         }
         return watermarks;
     }

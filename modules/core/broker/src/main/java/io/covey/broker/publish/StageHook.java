@@ -1,6 +1,7 @@
 package io.covey.broker.publish;
 
 import io.covey.broker.waiting.PublishWait;
+import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QuotaReason;
@@ -46,9 +47,9 @@ public interface StageHook {
     /** Runs in the stage dispatch, after the sinks and before the subscribers. */
     default void afterSinks() {}
 
-    /** Returns false to leave a partition out in the stage dispatch. */
-    default boolean appendsTo(int partition) {
-        return true;
+    /** Returns the command to send to a partition in the stage dispatch, which may leave queues out. */
+    default Command.Append restrict(int partition, Command.Append append) {
+        return append;
     }
 
     /** Receives a bucket's response in the stage confirm, and returns the one that counts. */

@@ -7,6 +7,7 @@ import io.covey.broker.TestClient;
 import io.covey.broker.TestCluster;
 import io.covey.bucket.command.SpaceCommand;
 import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.Partitions;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.share.Shortage;
 import io.covey.protocol.Properties;
@@ -173,6 +174,34 @@ class QueueGuardTest {
         assertThat(resume("abandoned"))
                 .anyMatch(json -> json.contains("early29"))
                 .noneMatch(json -> json.contains("skipped"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 40})
+    void clientEventsSkipOnlyTheLargeQueuesOfAPartition(int abandoned) {
+        String topic = "$events/client_connected";
+        List<String> ids = IntStream.iterate(0, i -> i + 1)
+                .mapToObj(i -> "s" + i)
+                .filter(id -> Partitions.ofClient(id, TestCluster.PARTITIONS) == 0)
+                .limit(abandoned + 2)
+                .toList();
+        List<String> large = ids.subList(2, ids.size());
+        large.forEach(id -> subscriber(id, topic, 3_600).disconnect());
+        IntStream.range(0, 30).forEach(i -> other.client().connect("early" + i, true, 0));
+        pass(1_000);
+        TestClient connected = subscriber(ids.get(0), topic, 60);
+        subscriber(ids.get(1), "$events/+", 3_600).disconnect();
+        pass(100);
+        runShort();
+
+        other.client().connect("late", true, 0);
+        pass(500);
+
+        assertThat(connected.payloads()).anyMatch(json -> json.contains("\"late\""));
+        assertThat(resume(ids.get(1))).anyMatch(json -> json.contains("\"late\""));
+        for (String id : large.subList(0, 2)) {
+            assertThat(resume(id)).isNotEmpty().noneMatch(json -> json.contains("\"late\""));
+        }
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.covey.bucket.model.Will;
 import io.covey.bucket.model.event.ClientDetails;
 import io.covey.bucket.model.seen.ConnectionEnd;
 import io.covey.bucket.model.seen.ConnectionStart;
+import io.covey.bucket.share.QueueSize;
 import io.covey.bucket.tenant.DeferralFence;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -632,10 +633,23 @@ public sealed interface Command {
      * @param shared the matching Shared Subscriptions whose groups are in this bucket; one member of each gets the
      *     message [MQTT 5.0, 4.8.2]
      * @param fence see {@link DeferralFence}
+     * @param omitted the broadcast logs that do not get the message. The entry of a session omits all sessions of its
+     *     tenant and activity that have at least its size
      */
     record Append(
-            Message message, String publisher, @Nullable DeduplicationId origin, List<String> shared, int fence)
+            Message message,
+            String publisher,
+            @Nullable DeduplicationId origin,
+            List<String> shared,
+            int fence,
+            List<QueueSize> omitted)
             implements Command {
+        /** Creates a command that omits no queue. */
+        public Append(
+                Message message, String publisher, @Nullable DeduplicationId origin, List<String> shared, int fence) {
+            this(message, publisher, origin, shared, fence, List.of());
+        }
+
         public Append {
             check(message.qos() != QoS.AT_MOST_ONCE || shared.isEmpty(), "qos");
         }
@@ -661,6 +675,16 @@ public sealed interface Command {
         }
 
         @Override
+        public int tag() {
+            return omitted.isEmpty() ? type().tag() : CommandType.APPEND_WITH_OMISSIONS_TAG;
+        }
+
+        @Override
+        public int formatMin() {
+            return omitted.isEmpty() ? ANY_FORMAT : FormatVersion.FAIR_QUEUES;
+        }
+
+        @Override
         public boolean isAppend() {
             return true;
         }
@@ -676,14 +700,22 @@ public sealed interface Command {
             DeferralFence.write(fence, out.string(publisher));
             DeduplicationId.write(origin, out);
             ListCodec.write(shared, ByteWriter::string, out);
+            if (!omitted.isEmpty()) {
+                ListCodec.write(omitted, QueueSize::write, out);
+            }
         }
 
-        static Append read(ByteReader in) {
+        static Append read(ByteReader in, int tag) {
             Message message = Message.read(in);
             String publisher = in.string();
             int fence = DeferralFence.read(in);
             return new Append(
-                    message, publisher, DeduplicationId.read(in), ListCodec.read(in, ByteReader::string), fence);
+                    message,
+                    publisher,
+                    DeduplicationId.read(in),
+                    ListCodec.read(in, ByteReader::string),
+                    fence,
+                    tag == CommandType.APPEND_WITH_OMISSIONS_TAG ? ListCodec.read(in, QueueSize::read) : List.of());
         }
     }
 

@@ -95,6 +95,7 @@ public enum CommandType {
     IMPORT_ITEM(183),
     RANK_SLICE(115),
     READ_TENANTS(116),
+    COUNT_TENANT_HISTORY(191),
     TRIM_TENANT(117),
     PURGE_TENANT_LETTERS(121),
     START_MOVE(122),
@@ -139,6 +140,9 @@ public enum CommandType {
     /** The tag of an {@link #ENQUEUE_RETAINED} command that advances cursors. */
     public static final int ENQUEUE_WITH_CURSORS_TAG = 56;
 
+    /** The tag of an {@link #APPEND} command that omits queues. */
+    public static final int APPEND_WITH_OMISSIONS_TAG = 190;
+
     /** The tag of a {@link #JOIN} command that also carries a policy and a packet size. */
     public static final int JOIN_WITH_POLICY_TAG = 72;
 
@@ -179,6 +183,7 @@ public enum CommandType {
         register(SUBSCRIBE_WITH_COPIES_TAG, SUBSCRIBE);
         register(SUBSCRIBE_WITH_CURSORS_TAG, SUBSCRIBE);
         register(ENQUEUE_WITH_CURSORS_TAG, ENQUEUE_RETAINED);
+        register(APPEND_WITH_OMISSIONS_TAG, APPEND);
         register(JOIN_WITH_POLICY_TAG, JOIN);
         register(JOIN_WITH_CLAIM_TAG, JOIN);
         register(DECLARE_WITHOUT_HISTORY_TAG, DECLARE_GROUP);
@@ -234,7 +239,7 @@ public enum CommandType {
     public static Command read(ByteReader in, int format) {
         int tag = in.u8();
         return switch (ofTag(tag)) {
-            case APPEND -> Command.Append.read(in);
+            case APPEND -> Command.Append.read(in, tag);
             case ACKNOWLEDGE -> Command.Acknowledge.read(in);
             case OPEN_SESSION -> Command.OpenSession.read(in, tag, format);
             case CLOSE_SESSION -> Command.CloseSession.read(in, tag);
@@ -315,6 +320,7 @@ public enum CommandType {
             case PREPARE_SESSION -> Command.PrepareSession.read(in);
             case IMPORT_ITEM -> MaintenanceCommand.ImportStep.read(in);
             case RANK_SLICE -> MaintenanceCommand.RankSlice.read(in);
+            case COUNT_TENANT_HISTORY -> MaintenanceCommand.CountTenantHistory.read(in);
             case READ_TENANTS -> MaintenanceCommand.ReadTenants.read(in);
             case TRIM_TENANT -> MaintenanceCommand.TrimTenant.read(in);
             case FORGET_EPOCH -> GroupCommand.ForgetEpoch.read(in);

@@ -910,6 +910,31 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
     }
 
     /**
+     * Counts the messages that a tenant's deletion would drop from the histories of groups. Returns {@link
+     * Result.MessagesDropped}. Requires {@link FormatVersion#GROUP_HISTORY}.
+     */
+    record CountTenantHistory(String tenant) implements MaintenanceCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.COUNT_TENANT_HISTORY;
+        }
+
+        @Override
+        public boolean isQuery() {
+            return true;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(tenant);
+        }
+
+        static CountTenantHistory read(ByteReader in) {
+            return new CountTenantHistory(in.string());
+        }
+    }
+
+    /**
      * Reads the usage of all tenants, unless it still has this digest. Returns {@link Result.TenantUsages}.
      */
     record ReadTenants(long knownDigest) implements MaintenanceCommand {

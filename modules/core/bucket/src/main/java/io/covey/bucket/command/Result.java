@@ -294,7 +294,10 @@ public sealed interface Result {
     }
 
     /** An incoming QoS 2 message between PUBREC and PUBREL. */
-    record PendingPubrel(int packetId, long number) {}
+    record PendingPubrel(int packetId, long number) {
+        /** The number of a message that another broker has received and an import has published. A retry is dropped. */
+        public static final long IMPORTED = Long.MAX_VALUE;
+    }
 
     /**
      * The result of {@link Command.PrepareSession}.

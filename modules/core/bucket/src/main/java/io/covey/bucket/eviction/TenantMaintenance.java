@@ -118,6 +118,10 @@ public final class TenantMaintenance {
         }
     }
 
+    public Result countHistory(MaintenanceCommand.CountTenantHistory count) {
+        return new Result.MessagesDropped(Math.clamp(groups.histories().count(count.tenant()), 0, Integer.MAX_VALUE));
+    }
+
     public Result trim(MaintenanceCommand.TrimTenant trim, long nowMillis) {
         List<DurableState> own = sessionsOf(trim.tenant());
         List<Trimmable> shared = groupsOf(trim);

@@ -57,6 +57,20 @@ public final class Histories {
         }
     }
 
+    /** Returns the number of messages that the deletion of a tenant removes from the histories. */
+    public long count(String tenant) {
+        long own = 0;
+        Map<String, Long> shared = new TreeMap<>(); // the ledger has one entry for all parts of a group
+        for (HistoryQueue queue : queues()) {
+            if (queue.tenant().equals(tenant)) {
+                own += queue.messages();
+            } else {
+                shared.put(queue.name().name(), queue.messagesOf(tenant));
+            }
+        }
+        return own + shared.values().stream().mapToLong(Long::longValue).sum();
+    }
+
     /** Deletes a tenant's messages from the histories of groups that serve all tenants, and returns their number. */
     public long purge(String tenant) {
         return byName.values().stream()

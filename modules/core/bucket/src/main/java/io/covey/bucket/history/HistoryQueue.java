@@ -138,7 +138,7 @@ public final class HistoryQueue implements SpillableQueue {
         return isPurging() && purged.contains(Namespace.tenantOf(message.topic()));
     }
 
-    private long messagesOf(String tenant) {
+    long messagesOf(String tenant) {
         return memory.tenants()
                 .shared()
                 .getOrDefault(name.name(), TenantSizes.NONE)

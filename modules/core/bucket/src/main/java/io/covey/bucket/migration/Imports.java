@@ -170,6 +170,7 @@ public final class Imports {
             return rejected.quotaReason();
         }
         DurableState target = durable(session.clientId());
+        sessionCommands.importUnreleased(target, session.unreleased());
         if (session.toSequence() > 0) {
             MovedEntries.continueFlows(target.queue(), session.fromSequence(), session.toSequence());
         }

@@ -81,6 +81,9 @@ final class Broadcast {
         index.audiences()
                 .forEach(audience -> targets.computeIfAbsent(
                         audience, first -> entriesFor(first.key().subscriptions())));
+        append.omitted()
+                .forEach(log ->
+                        targets.keySet().removeIf(audience -> audience.name().equals(log.queue())));
         // Another subscription of these sessions matches too, and must be merged with the audience's [MQTT-3.3.4-2].
         offlineSessions(session -> isMember(session) && !getsSameEntries(session))
                 .forEach(this::exclude);

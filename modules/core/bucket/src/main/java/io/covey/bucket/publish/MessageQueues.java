@@ -50,6 +50,7 @@ public final class MessageQueues {
     private final DeduplicationTable origins;
     private final GroupTable groups;
     private final SharedQueueGuard sharedQueues;
+    private final QueueProbe probe;
 
     public MessageQueues(
             MemoryAccount memoryAccount,
@@ -60,6 +61,7 @@ public final class MessageQueues {
             GroupTable groups) {
         this.groups = groups;
         this.sharedQueues = new SharedQueueGuard(memoryAccount, groups);
+        this.probe = new QueueProbe(memoryAccount, index, sessions, groups);
         this.memoryAccount = memoryAccount;
         this.spillIndex = spillIndex;
         this.index = index;
@@ -81,6 +83,10 @@ public final class MessageQueues {
         if (Broadcast.isNeeded(index, memoryAccount)) {
             broadcast = new Broadcast(memoryAccount, index, sessions, append, nowMillis);
             broadcast.prepare(origins.former(), matched);
+        }
+        if (!append.omitted().isEmpty()) {
+            matched.removeIf(durable -> probe.isOmitted(durable, append, nowMillis));
+            index.separate().removeIf(each -> probe.isOmitted(each.session(), append, nowMillis));
         }
         List<GroupHome> shared = groups.findServed(append.shared());
         if (origins.former().mayHave(origin)) {

@@ -1,6 +1,7 @@
 package io.covey.bucket.publish;
 
 import io.covey.bucket.broadcast.Audience;
+import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SpaceCommand;
 import io.covey.bucket.group.GroupBacklog;
@@ -65,6 +66,16 @@ public final class QueueProbe {
                         .sorted(Comparator.comparingLong(Audience::id))
                         .map(audience -> sizeOf(audience, nowMillis))));
         return new Result.QueueSizes(found);
+    }
+
+    /** Returns whether a session is one of the {@link Command.Append#omitted} queues. */
+    boolean isOmitted(DurableState session, Command.Append append, long nowMillis) {
+        QueueSize own = sizeOf(session, append.message().topic(), nowMillis);
+        return append.omitted().stream()
+                .anyMatch(least -> !least.isDistributed()
+                        && least.activity() == own.activity()
+                        && least.tenant().equals(own.tenant())
+                        && least.bytes() <= own.bytes());
     }
 
     private static <K> List<QueueSize> largestBy(Function<QueueSize, K> key, Stream<QueueSize> sizes) {

@@ -25,7 +25,11 @@ final class InboundQos2State {
 
     /** Returns the lowest number that awaits PUBREL, or the next number to assign if there is none. */
     long floor() {
-        return size == 0 ? nextNumber : numbers[0];
+        int first = 0;
+        while (first < size && numbers[first] == Result.PendingPubrel.IMPORTED) {
+            first++;
+        }
+        return first == size ? nextNumber : numbers[first];
     }
 
     /** Returns the number that the next new Packet Identifier gets. */
@@ -52,6 +56,12 @@ final class InboundQos2State {
         return nextNumber++;
     }
 
+    /** Adds a Packet Identifier whose message an import has published. Call it before any {@link #add}. */
+    void addImported(int packetId) {
+        add(packetId);
+        numbers[size - 1] = Result.PendingPubrel.IMPORTED;
+    }
+
     void skipNumbersTo(long number) {
         nextNumber = Math.max(nextNumber, number);
     }
@@ -65,7 +75,7 @@ final class InboundQos2State {
         }
     }
 
-    /** Returns all receipts, in ascending order of their numbers. */
+    /** Returns all receipts, the imported ones first, and then in ascending order of their numbers. */
     List<Result.PendingPubrel> list() {
         if (size == 0) {
             return List.of();

@@ -102,6 +102,12 @@ public final class SessionCommands {
         return new Result.SessionPrepared(true, true);
     }
 
+    /** Gives a session that an import has just prepared the Packet Identifiers that await its client's PUBREL. */
+    public void importUnreleased(DurableState durable, List<Integer> packetIds) {
+        packetIds.forEach(packetId -> durable.growingReceipts().addImported(packetId));
+        sessions.update(durable.session());
+    }
+
     /** Changes the user who may open a session. A connection that has the session keeps it. */
     public Result bind(Command.BindSession bind, long nowMillis) {
         SessionState session = sessions.findUnexpired(bind.clientId(), nowMillis);

@@ -43,6 +43,9 @@ public final class SessionRedistribution {
         for (Result.PendingPubrel pending : durable == null
                 ? List.<Result.PendingPubrel>of()
                 : durable.receipts().list()) {
+            if (pending.number() == Result.PendingPubrel.IMPORTED) {
+                continue;
+            }
             inFlight.add(
                     DeduplicationId.ofClient(id, session.incarnation(), pending.number(), 0),
                     DeduplicationId.ofClient(id, change.incarnation(id, session.incarnation()), pending.number(), 0),

@@ -56,9 +56,14 @@ public record Shortage(String limit, BitSet partitions, List<Share> shares) {
      * @param queue what the queue has in {@link #partitions}
      */
     public boolean blocks(QueueSize queue, long entryBytes) {
+        return queue.bytes() > bytesMax(queue, entryBytes);
+    }
+
+    /** Returns the size above which this queue, and any other of its tenant and activity, must not get such an entry. */
+    public long bytesMax(QueueSize queue, long entryBytes) {
         Share share = shares.get(queue.activity().ordinal());
         long added = queue.activity() == Activity.CONNECTED ? 0 : entryBytes;
-        return queue.bytes() + added > share.ofLargeTenants.getOrDefault(queue.tenant(), share.bytes);
+        return share.ofLargeTenants.getOrDefault(queue.tenant(), share.bytes) - added;
     }
 
     public static void write(ByteWriter out, Shortage shortage) {

@@ -171,6 +171,7 @@ class BatchCodecTest {
             command = i == BATCHES - 7 ? new MaintenanceCommand.DeleteUnchanged("c0", 0, 2, i) : command;
             command = i == BATCHES - 4 ? new MaintenanceCommand.ReadQueueAfter("c0", 1, 3) : command;
             command = i == BATCHES - 13 ? new MaintenanceCommand.ReadFlows("c0") : command;
+            command = i == BATCHES - 19 ? new MaintenanceCommand.CountTenantHistory("acme") : command;
             command = i == BATCHES - 10 ? new MaintenanceCommand.ContinueFlows("c0", 2, 4) : command;
             command = i == BATCHES - 11 ? new Command.FinishRetained("c0", 1, List.of("a")) : command;
             command = i == BATCHES - 5 ? new MaintenanceCommand.ReadDelayed(new DelayedKey(i, 1)) : command;

@@ -26,6 +26,8 @@ import io.covey.bucket.rewind.HistoryRange;
 import io.covey.bucket.rewind.HistoryShare;
 import io.covey.bucket.rewind.HistoryStatus;
 import io.covey.bucket.rewind.Rewind;
+import io.covey.bucket.share.Activity;
+import io.covey.bucket.share.QueueSize;
 import io.covey.bucket.tenant.TenantSizes;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
@@ -91,6 +93,7 @@ final class CommandSamples extends Samples<Command> {
                 List.of(new Subscription("f", QoS.AT_LEAST_ONCE, true, false, 0, 304)),
                 308,
                 309,
+                List.of(310),
                 queued);
         add(new MaintenanceCommand.ImportStep(new UUID(1, 2), 301, 302, false, session));
         add(
@@ -126,6 +129,15 @@ final class CommandSamples extends Samples<Command> {
 
     private void messages() {
         add(new Command.Append(message, "p", null));
+        add(
+                "omitted",
+                new Command.Append(
+                        message,
+                        "p",
+                        null,
+                        List.of(),
+                        0,
+                        List.of(new QueueSize(new QueueName("c", false), Activity.RECENT, 301))));
         add("sender", new Command.Append(message.trackedFrom(new Sender("c", "u")), "p", null));
         add("fenced", new Command.Append(message.withTracking(true), "p", ORIGIN, List.of(GROUP), 301));
         add(new Command.AppendToSinks(List.of(new Command.AppendToSinks.Row("$sink/a/0", message)), ORIGIN));
@@ -358,6 +370,7 @@ final class CommandSamples extends Samples<Command> {
         add(new MaintenanceCommand.ListSinkQueues());
         add(new MaintenanceCommand.FindFullReader(List.of("t")));
         add(new MaintenanceCommand.ReadTenants(-301));
+        add(new MaintenanceCommand.CountTenantHistory("t"));
         RankedQuery<?> sessions = new RankedQuery.Sessions(FILTER, RankedQuery.SessionKey.DROPPED, true);
         for (RankedQuery<?> query : List.of(
                 sessions,

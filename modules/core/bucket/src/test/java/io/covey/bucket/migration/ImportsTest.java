@@ -47,6 +47,7 @@ class ImportsTest {
                                         List.of(TestBucket.subscription("t", QoS.AT_LEAST_ONCE)),
                                         0,
                                         0,
+                                        List.of(),
                                         entries));
             }
         }

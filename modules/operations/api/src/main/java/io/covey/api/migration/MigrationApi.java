@@ -77,7 +77,14 @@ public final class MigrationApi {
             Integer firstPacketId,
 
             @Range(min = 1, max = 65_535) @OmitIfNull @Nullable
-            Integer lastPacketId) {}
+            Integer lastPacketId,
+
+            @Doc(
+                    "the Packet Identifiers of the client's QoS 2 publishes that await PUBREL. A retry of one is dropped, so"
+                            + " import its message as an item of the kind publish")
+            @OmitIfNull
+            @Nullable
+            List<Integer> unreleasedPacketIds) {}
 
     /** An element of {@link MigratedSession#subscriptions}. */
     public record MigratedSubscription(

@@ -190,13 +190,18 @@ final class ItemConverter {
         target.omit(
                 "Shared Subscriptions, whose members must subscribe again",
                 session.subscriptions().size() - (long) subscriptions.size());
+        List<Integer> unreleased = session.entries().stream()
+                .filter(entry -> entry.incoming() && entry.qos() == 2 && entry.packetId() != 0)
+                .map(Chunks.QueueEntry::packetId)
+                .toList();
         String user = session.client().user();
         return new MigratedSession(
                 remainingSeconds(session.client()),
                 withOwners && !user.isEmpty() ? user : null,
                 subscriptions,
                 resumed.isEmpty() ? null : resumed.getFirst().packetId(),
-                resumed.isEmpty() ? null : resumed.getLast().packetId());
+                resumed.isEmpty() ? null : resumed.getLast().packetId(),
+                unreleased.isEmpty() ? null : unreleased);
     }
 
     private void addPart(

@@ -15,6 +15,7 @@ import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
 import io.covey.protocol.ProtocolViolation;
 import io.covey.protocol.QoS;
+import io.covey.protocol.UserProperty;
 import io.covey.protocol.Utf8;
 import io.covey.protocol.codec.UntrustedProperties;
 import io.covey.protocol.packet.Publish;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -40,13 +42,17 @@ record MigrationItems(long nowMillis, UnaryOperator<String> owners) {
         };
     }
 
-    /** Returns the message of an item of the kind publish. */
-    Publish publish(MigrationItem item) {
+    /** Returns the message of an item of the kind publish, with a message id by which a retry is recognized. */
+    Publish publish(MigrationItem item, UUID importId) {
         MigratedMessage given = only(item);
         Message message = message(given, given.retain());
         List<Properties.Entry> properties = new ArrayList<>(message.properties().entries());
         if (given.expirySeconds() != null) {
             properties.add(new Properties.Entry(Property.MESSAGE_EXPIRY_INTERVAL, given.expirySeconds()));
+        }
+        if (Message.idOf(message.properties()) == null) {
+            properties.add(new Properties.Entry(
+                    Property.USER_PROPERTY, new UserProperty(Message.ID_PROPERTY, importId + "-" + item.number())));
         }
         require(given.qos() > 0, "a message to publish needs qos 1 or 2");
         return new Publish(
@@ -91,7 +97,16 @@ record MigrationItems(long nowMillis, UnaryOperator<String> owners) {
                         .toList(),
                 flows.fromSequence(),
                 flows.toSequence(),
+                unreleased(session),
                 entries(item));
+    }
+
+    private static List<Integer> unreleased(MigratedSession session) {
+        List<Integer> ids = Objects.requireNonNullElse(session.unreleasedPacketIds(), List.of());
+        require(
+                ids.stream().allMatch(id -> id >= 1 && id <= PACKET_IDS),
+                "unreleasedPacketIds must be from 1 to 65535");
+        return ids.stream().distinct().toList();
     }
 
     private static boolean isMqtt(String text) {

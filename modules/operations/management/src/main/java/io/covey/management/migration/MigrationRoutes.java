@@ -68,7 +68,7 @@ public final class MigrationRoutes implements Routes {
                         .map(item -> new ImportBatch.Numbered(item.number(), converter.convert(item)))
                         .toList(),
                 request.dryRun());
-        Publish message = isPublish(items.getFirst()) ? converter.publish(items.getFirst()) : null;
+        Publish message = isPublish(items.getFirst()) ? converter.publish(items.getFirst(), batch.importId()) : null;
         AuditLog.setWhat(
                 reply.context(),
                 (request.dryRun() ? "checks" : "imports") + " the items "
@@ -104,7 +104,7 @@ public final class MigrationRoutes implements Routes {
         return done.future();
     }
 
-    /** Publishes a message unless its marker is stored, and then stores that. A failure in between repeats the message. */
+    /** Publishes a message unless its marker is stored, and then stores that. Its message id covers a failure in between. */
     private Future<List<Outcome>> publishOnce(Node node, ImportBatch marker, Publish message) {
         return run(node, new ImportBatch(marker.importId(), marker.items(), true))
                 .compose(known -> {

@@ -110,10 +110,13 @@ class MosquittoDatabaseTest {
             for (Packet message : resent) {
                 busy.accept(message);
             }
+            // The publisher has missed Mosquitto's PUBREC, and retries.
+            busy.send(busy.make.publish(prefix + "/sleeper/c", "unreleased", 2, 9))
+                    .next(Packet.PUBREC, 9);
             busy.send(busy.make.acknowledge(Packet.PUBREL, 9)).next(Packet.PUBCOMP, 9);
-
-            busy.publish(prefix + "/sleeper/d", "new", 1);
-            sleeper.receive(prefix + "/sleeper/d", "new", 1);
+            busy.send(busy.make.publish(prefix + "/sleeper/d", "new", 2, 9)).next(Packet.PUBREC, 9);
+            busy.send(busy.make.acknowledge(Packet.PUBREL, 9)).next(Packet.PUBCOMP, 9);
+            sleeper.receive(prefix + "/sleeper/d", "new", 2);
             assertThat(sleeper.subscribe(prefix + "/state", 1)
                             .receive(prefix + "/state", "on")
                             .all(0x03))

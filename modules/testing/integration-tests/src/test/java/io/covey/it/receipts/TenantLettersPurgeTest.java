@@ -41,6 +41,10 @@ class TenantLettersPurgeTest {
         ReceiptNode node = new ReceiptNode(List.of(
                 "groups.jobs.filter=$tenants/+/jobs",
                 "groups.jobs.max-deliveries=1",
+                "groups.jobs.history=1d",
+                "groups.own.filter=jobs",
+                "groups.own.tenant=acme",
+                "groups.own.history=1d",
                 "sinks.out.type=republish",
                 "sinks.out.topic=rows",
                 "sinks.out.tenants=*",
@@ -64,7 +68,7 @@ class TenantLettersPurgeTest {
                     .as("a blocked deletion deletes nothing")
                     .contains("\"epoch\"");
             assertThat(covey(1, node.process, "tenants acme --delete --purge --dry-run"))
-                    .contains("nothing can be deleted until", "1 session, 0 messages", "1 user")
+                    .contains("nothing can be deleted until", "1 session, 3 messages", "6 history messages", "1 user")
                     .doesNotContain("--confirm", "did not respond");
             assertThat(covey(0, node.process, "sinks out --purge-tenant acme --dry-run"))
                     .contains("3 dead letters");

@@ -19,6 +19,8 @@ public sealed interface ImportItem {
      *
      * @param fromSequence the first sequence whose Packet Identifier the other broker has left unfinished
      * @param toSequence the end of those sequences, or 0 if there are none
+     * @param unreleased the Packet Identifiers of the client's QoS 2 publishes that await PUBREL. The import publishes
+     *     their messages
      */
     record Session(
             String clientId,
@@ -27,6 +29,7 @@ public sealed interface ImportItem {
             List<Subscription> subscriptions,
             long fromSequence,
             long toSequence,
+            List<Integer> unreleased,
             List<SpilledEntry> entries)
             implements ImportItem {}
 
@@ -65,7 +68,9 @@ public sealed interface ImportItem {
                         .varLong(session.expirySeconds)
                         .string(session.user);
                 ListCodec.write(session.subscriptions, (to, each) -> each.write(to), out);
-                writeEntries(session, out.varLong(session.fromSequence).varLong(session.toSequence));
+                out.varLong(session.fromSequence).varLong(session.toSequence);
+                ListCodec.write(session.unreleased, ByteWriter::varInt, out);
+                writeEntries(session, out);
             }
             case Queue queue -> writeEntries(queue, out.u8(2).string(queue.clientId));
             case Retained retained -> retained.message.write(out.u8(3));
@@ -89,6 +94,7 @@ public sealed interface ImportItem {
                         ListCodec.read(in, Subscription::read),
                         in.varLong(),
                         in.varLong(),
+                        ListCodec.read(in, ByteReader::varInt),
                         ListCodec.read(in, SpilledEntry::read));
             case 2 -> new Queue(in.string(), ListCodec.read(in, SpilledEntry::read));
             case 3 -> new Retained(Message.read(in));
