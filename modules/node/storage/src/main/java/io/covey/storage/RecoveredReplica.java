@@ -17,7 +17,7 @@ public final class RecoveredReplica {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveredReplica.class);
 
     private final int partition;
-    private final List<AppliedBatch> lastBatches;
+    private final LastBatches lastBatches;
     private volatile State state;
     private volatile @Nullable ReplicaVersion undecodable;
 
@@ -33,13 +33,13 @@ public final class RecoveredReplica {
      * @param damage why later batches are missing, or null if none are
      */
     public RecoveredReplica(int partition, @Nullable Bucket bucket, @Nullable String damage) {
-        this(partition, bucket, null, damage, 0, List.of());
+        this(partition, bucket, null, damage, 0, new LastBatches());
     }
 
     /**
      * @param encoded the replica if it is not decoded, otherwise null. Its chunks must be in the chunk store
      * @param replayNanos how long it took to apply the log to the bucket
-     * @param lastBatches the batches that have led to its version, as many as are worth keeping
+     * @param lastBatches must not change afterwards
      */
     public RecoveredReplica(
             int partition,
@@ -47,7 +47,7 @@ public final class RecoveredReplica {
             @Nullable EncodedReplica encoded,
             @Nullable String damage,
             long replayNanos,
-            List<AppliedBatch> lastBatches) {
+            LastBatches lastBatches) {
         this.lastBatches = lastBatches;
         this.partition = partition;
         this.state = new State(bucket, encoded, damage, replayNanos);
@@ -59,10 +59,7 @@ public final class RecoveredReplica {
 
     /** Returns the batches after an earlier version, with which another disk catches up, or null if they are not all here. */
     public @Nullable List<AppliedBatch> batchesAfter(BucketVersion earlier) {
-        List<AppliedBatch> missing = lastBatches.stream()
-                .dropWhile(each -> !each.step().before().equals(earlier))
-                .toList();
-        return missing.isEmpty() ? null : missing;
+        return lastBatches.between(earlier, version());
     }
 
     /** Returns why later batches are missing, or null if none are. */

@@ -12,6 +12,7 @@ import io.covey.bucket.model.BucketVersion;
 import io.covey.protocol.ByteReader;
 import io.covey.routing.ShardAddress;
 import io.covey.storage.EncodedReplica;
+import io.covey.storage.LastBatches;
 import io.covey.storage.RecoveredReplica;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -32,7 +33,7 @@ class UndecodableReplicaTest {
                 new EncodedReplica(truncated, in -> Bucket.restore(in, BucketLimits.DEFAULT)),
                 null,
                 0,
-                List.of());
+                new LastBatches());
     }
 
     @Test

@@ -539,8 +539,9 @@ class LargeReplicaTest {
         assertCompleteOnDisk();
     }
 
-    @Test
-    void aColdStartSendsOnlyTheBatchesThatADiskLacks() {
+    @ParameterizedTest(name = "snapshots cover the missing batches: {0}")
+    @ValueSource(booleans = {false, true})
+    void aColdStartSendsOnlyTheBatchesThatADiskLacks(boolean checkpoints) throws InterruptedException {
         settings = TestMember.settings(3, 3, 2);
         startWithFleet();
         appendToAll();
@@ -548,6 +549,11 @@ class LargeReplicaTest {
         TestMember.atRest(members);
         appendToAll();
         appendToAll();
+        for (TestMember member : checkpoints ? members : List.<TestMember>of()) {
+            DiskJournal journal = (DiskJournal) member.storage.journal();
+            IntStream.range(0, TestMember.PARTITIONS).forEach(each -> journal.addReplayCost(each, 1_000_000_000));
+            assertThat(journal.checkpoint(20_000)).isTrue();
+        }
         TestMember.crashTogether(members);
         members.clear();
 

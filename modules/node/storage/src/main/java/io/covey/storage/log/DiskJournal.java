@@ -261,7 +261,9 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
     }
 
     private int kindOf(int partition, ReplicationStep step) {
-        return filesOf[partition].repeatsLimits(step.limits()) ? LogFormat.BATCH_WITH_SAME_LIMITS : LogFormat.BATCH;
+        return filesOf[partition].repeatsLimits(step.limits(), log.activeBase())
+                ? LogFormat.BATCH_WITH_SAME_LIMITS
+                : LogFormat.BATCH;
     }
 
     private ByteWriter head(int partition, ReplicationStep step, int kind) {

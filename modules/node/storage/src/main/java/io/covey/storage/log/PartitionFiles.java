@@ -19,6 +19,7 @@ public final class PartitionFiles {
     private @Nullable BucketVersion version;
     private long owner;
     private @Nullable BucketLimits loggedLimits;
+    private long loggedSegmentBase;
 
     /** Whether the node's current bucket could be recovered from these files. */
     private volatile boolean inUse;
@@ -56,10 +57,14 @@ public final class PartitionFiles {
         return replayCost;
     }
 
-    /** Notes the limits of the next record; returns whether a record since the last snapshot has stated the same. */
-    boolean repeatsLimits(BucketLimits limits) {
-        BucketLimits before = loggedLimits;
+    /**
+     * Notes the limits of the next record. Returns whether a record since the last snapshot has stated the same, in this
+     * segment: earlier segments may be deleted while {@code LastBatches} still needs the record.
+     */
+    boolean repeatsLimits(BucketLimits limits, long segmentBase) {
+        BucketLimits before = segmentBase == loggedSegmentBase ? loggedLimits : null;
         loggedLimits = limits;
+        loggedSegmentBase = segmentBase;
         return limits.equals(before);
     }
 

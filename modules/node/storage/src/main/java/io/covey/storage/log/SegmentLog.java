@@ -84,6 +84,8 @@ public final class SegmentLog {
     /** The position at which the oldest segment starts. */
     private volatile long oldestBase;
 
+    private volatile long activeBase;
+
     /** Whether the last write failed, so that the file may end with a partial record. */
     private boolean broken;
 
@@ -134,6 +136,7 @@ public final class SegmentLog {
         Segment segment = new Segment(base, partitions);
         segment.end(base + LogFormat.HEADER_BYTES);
         segments.add(segment);
+        activeBase = base;
         padding.clear();
         namesChanged = true;
         written = base + LogFormat.HEADER_BYTES;
@@ -352,6 +355,11 @@ public final class SegmentLog {
     /** Returns the position up to which all records are in the files. */
     long written() {
         return written;
+    }
+
+    /** Returns the position at which the active segment starts. */
+    long activeBase() {
+        return activeBase;
     }
 
     /** Syncs all files. Only one thread at a time may call this. */

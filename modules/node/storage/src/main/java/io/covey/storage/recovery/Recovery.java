@@ -12,6 +12,7 @@ import io.covey.bucket.model.UnknownFormatException;
 import io.covey.protocol.ByteReader;
 import io.covey.storage.CorruptFileException;
 import io.covey.storage.EncodedReplica;
+import io.covey.storage.LastBatches;
 import io.covey.storage.LogFormat;
 import io.covey.storage.RecoveredReplica;
 import io.covey.storage.StorageDamage;
@@ -26,7 +27,6 @@ import io.covey.storage.format.SnapshotFile;
 import io.covey.storage.log.SegmentLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -55,11 +55,6 @@ public final class Recovery implements LogReader.Visitor {
      * different moments, so together they can hold far more payloads than the node ever did.
      */
     private static final int LOADED_EARLY_BYTES_MAX = 1 << 20;
-
-    /** A replica keeps its last batches for other disks, up to this fraction of its snapshot or the minimum. */
-    private static final int SNAPSHOT_BYTES_PER_KEPT_BYTE = 8;
-
-    private static final int KEPT_BYTES_MIN = 32 << 10;
 
     private final Disk disk;
     private final ChunkStore chunks;
@@ -94,8 +89,7 @@ public final class Recovery implements LogReader.Visitor {
         /** Takes the place of the bucket while its decoding is deferred. */
         private @Nullable EncodedReplica encoded;
 
-        private final ArrayDeque<AppliedBatch> lastBatches = new ArrayDeque<>();
-        private long lastBatchesBytes;
+        private LastBatches lastBatches = new LastBatches();
         private boolean upgraded;
         private long replayNanos;
         private @Nullable SnapshotFile snapshot;
@@ -114,14 +108,6 @@ public final class Recovery implements LogReader.Visitor {
 
         /** Why records may be missing. Reset to null if a later record proves that none are. */
         private @Nullable String suspectedDamage;
-
-        void keep(AppliedBatch batch) {
-            lastBatches.add(batch);
-            lastBatchesBytes += batch.sizeBytes();
-            while (lastBatchesBytes > Math.max(KEPT_BYTES_MIN, snapshotBytes / SNAPSHOT_BYTES_PER_KEPT_BYTE)) {
-                lastBatchesBytes -= lastBatches.remove().sizeBytes();
-            }
-        }
 
         @Nullable
         ReplicaVersion version() {
@@ -359,6 +345,10 @@ public final class Recovery implements LogReader.Visitor {
     /** Applies a record to its partition. Runs on the thread for that partition. */
     private void record(int kind, long position, int number, ByteReader body) {
         PartitionState partition = partitions[number];
+        boolean sameLimits = kind == LogFormat.BATCH_WITH_SAME_LIMITS;
+        if (kind == LogFormat.BATCH || sameLimits) {
+            partition.lastBatches.add(sameLimits, body.duplicate(), partition.snapshotBytes);
+        }
         if (partition.snapshot != null && position < partition.snapshot.position()) {
             return;
         }
@@ -369,7 +359,7 @@ public final class Recovery implements LogReader.Visitor {
                 partition.encoded.markChunksSynced();
             }
         } else if (position < partition.lostAt) {
-            apply(number, partition, kind == LogFormat.BATCH_WITH_SAME_LIMITS, body);
+            apply(number, partition, sameLimits, body);
         } else if (position < log.synced()) {
             partition.damage = "its snapshot is corrupt";
         }
@@ -396,7 +386,6 @@ public final class Recovery implements LogReader.Visitor {
         boolean follows = reached.precedes(step) && (defer(partition, next) || replay(number, partition, next));
         if (partition.damage == null && follows) {
             partition.suspectedDamage = null;
-            partition.keep(next);
         } else if (partition.damage == null) {
             partition.damage = "records between " + reached.version() + " and " + step.before() + " are missing";
         }
@@ -461,12 +450,7 @@ public final class Recovery implements LogReader.Visitor {
         PartitionState recovered = partitions[partition];
         String damage = recovered.damage == null ? recovered.suspectedDamage : recovered.damage;
         return new RecoveredReplica(
-                partition,
-                recovered.bucket,
-                recovered.encoded,
-                damage,
-                recovered.replayNanos,
-                List.copyOf(recovered.lastBatches));
+                partition, recovered.bucket, recovered.encoded, damage, recovered.replayNanos, recovered.lastBatches);
     }
 
     List<StorageDamage> faults() {
@@ -541,7 +525,7 @@ public final class Recovery implements LogReader.Visitor {
         for (PartitionState partition : partitions) {
             partition.bucket = null;
             partition.encoded = null;
-            partition.lastBatches.clear();
+            partition.lastBatches = new LastBatches();
         }
     }
 
