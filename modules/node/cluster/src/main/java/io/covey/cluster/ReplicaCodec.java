@@ -17,8 +17,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the two forms in which a large replica travels: a snapshot with its position, and a tail. Their first byte
- * distinguishes them from the forms of {@code BucketTransfer}.
+ * Encodes the two forms in which a replica travels: a snapshot with its position, and a tail. Their first byte
+ * distinguishes them from a snapshot of {@code NamedPayloads}.
  */
 public final class ReplicaCodec {
     private static final int WITH_POSITION = 0x7E;

@@ -16,7 +16,6 @@ import io.covey.cluster.ClusterSettings;
 import io.covey.cluster.ClusterStorage;
 import io.covey.cluster.HeartbeatTime;
 import io.covey.cluster.ReplicaDivergedException;
-import io.covey.cluster.transfer.BucketTransfer;
 import io.covey.control.SteadyClock;
 import io.covey.grid.GridMember;
 import io.covey.local.BackupSnapshots;
@@ -56,9 +55,6 @@ public final class PartitionHost {
      */
     private static final int LARGE_BATCH_BYTES = 16 << 10;
 
-    /** Twelve buckets may move concurrently, in about five copies each. So each may contain this fraction of the heap in large payloads. */
-    private static final int HEAP_PER_INLINE_PAYLOAD_BYTE = 128;
-
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.cluster.PartitionHost");
 
     private volatile ClusterSettings.Buckets replication;
@@ -75,7 +71,6 @@ public final class PartitionHost {
     private final HeartbeatTime heartbeatTime = new HeartbeatTime(System::nanoTime);
     private final SteadyClock clock = new SteadyClock(this::agreedMillis, System::nanoTime);
     private volatile @Nullable GridMember member;
-    private final BucketTransfer transfer;
     private final ReplicaTransfers replicas;
     private final ChunkExchange chunkExchange = new ChunkExchange(this);
     private final QueueSpill spill;
@@ -100,8 +95,6 @@ public final class PartitionHost {
 
         this.limits = settings.buckets().limits();
         PayloadPeers peers = new PayloadPeers(() -> member);
-        this.transfer =
-                new BucketTransfer(limits, Runtime.getRuntime().maxMemory() / HEAP_PER_INLINE_PAYLOAD_BYTE, peers);
         this.haltSwitch = haltSwitch;
         this.incarnation = incarnation;
         this.partitionCount = settings.buckets().partitionCount();
@@ -286,11 +279,6 @@ public final class PartitionHost {
                 load.delivery().budget(partition),
                 format.version());
         return batch.isRead() ? context : spill.withSpill(context, partition, bucket, batch);
-    }
-
-    /** Returns the codec for whole buckets. */
-    public BucketTransfer transfer() {
-        return transfer;
     }
 
     public ReplicaTransfers replicas() {

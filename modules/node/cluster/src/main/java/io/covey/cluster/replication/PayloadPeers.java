@@ -2,7 +2,7 @@ package io.covey.cluster.replication;
 
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastException;
-import io.covey.cluster.transfer.BucketTransfer;
+import io.covey.cluster.transfer.NamedPayloads;
 import io.covey.grid.GridMember;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Fetches large payloads from other members. Thread-safe. */
-final class PayloadPeers implements BucketTransfer.PayloadSource {
+final class PayloadPeers implements NamedPayloads.PayloadSource {
     /** A partition's thread waits this long for one chunk. */
     private static final long CHUNK_SECONDS_MAX = 10;
 

@@ -3,14 +3,14 @@ package io.covey.cluster.replication;
 import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
 import io.covey.cluster.TypeIds;
-import io.covey.cluster.transfer.BucketTransfer;
+import io.covey.cluster.transfer.NamedPayloads;
 import io.covey.cluster.transfer.StreamedSnapshots;
 import io.covey.grid.MemberQuery;
 import java.io.IOException;
 import java.util.Objects;
 
 /**
- * Requests one chunk of a payload that a member has referenced in a bucket ({@link BucketTransfer}), or of a
+ * Requests one chunk of a payload that a member has referenced in a bucket ({@link NamedPayloads}), or of a
  * snapshot ({@link StreamedSnapshots}). The response is empty if the member no longer has it.
  */
 public final class PayloadQuery extends MemberQuery {
@@ -30,11 +30,7 @@ public final class PayloadQuery extends MemberQuery {
 
     @Override
     protected void begin() {
-        PartitionHost host = PartitionHost.of(localMember());
-        respond(
-                StreamedSnapshots.isId(digest)
-                        ? host.replicas().streamed().chunk(digest, offset)
-                        : host.transfer().chunk(digest, offset));
+        respond(PartitionHost.of(localMember()).replicas().chunk(digest, offset));
     }
 
     @Override

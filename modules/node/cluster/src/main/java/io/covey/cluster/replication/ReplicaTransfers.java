@@ -6,7 +6,7 @@ import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.cluster.BucketHolder;
 import io.covey.cluster.ReplicaCodec;
 import io.covey.cluster.ReplicaTail;
-import io.covey.cluster.transfer.BucketTransfer;
+import io.covey.cluster.transfer.NamedPayloads;
 import io.covey.cluster.transfer.StreamedSnapshots;
 import io.covey.grid.GridMember;
 import io.covey.protocol.SplicedBytes;
@@ -21,13 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses the form in which a replica travels to another member, and turns what arrives into a replica (ADR 0026).
  *
- * <table><caption>Forms</caption>
- * <tr><td>tail</td><td>in a planned migration, if the destination has {@linkplain ReplicaPrefetcher prefetched} a
- * copy</td></tr>
- * <tr><td>snapshot with position</td><td>for any other large bucket; {@linkplain ReplicaBuilder built} in the
- * background, and {@linkplain StreamedSnapshots streamed} in a migration</td></tr>
- * <tr><td>{@link BucketTransfer}</td><td>for a small bucket, or one with many large payloads; decoded on arrival</td></tr>
- * </table>
+ * <p>It is a tail if the destination of a planned migration has {@linkplain ReplicaPrefetcher prefetched} a copy, and
+ * otherwise a snapshot. Either is {@linkplain StreamedSnapshots streamed} if it is large and has one receiver.
  */
 public final class ReplicaTransfers {
     /** The unapplied batches of all pending replicas may use this fraction of the heap. */
@@ -45,6 +40,7 @@ public final class ReplicaTransfers {
     private final ReplicaBuilder builder;
     private final ReplicaPrefetcher prefetcher;
     private final StreamedSnapshots streamed;
+    private final NamedPayloads named;
     private final ReplicaTails tails;
     private final long unappliedBytesMax;
     private final long payloadBytesMax;
@@ -64,8 +60,9 @@ public final class ReplicaTransfers {
         TAIL
     }
 
-    ReplicaTransfers(PartitionHost host, BucketTransfer.PayloadSource peers, int partitions, long heapBytes) {
+    ReplicaTransfers(PartitionHost host, NamedPayloads.PayloadSource peers, int partitions, long heapBytes) {
         this.streamed = new StreamedSnapshots(peers, System::nanoTime, heapBytes / HEAP_PER_STREAMED_BYTE);
+        this.named = new NamedPayloads(host.limits(), peers);
         this.host = host;
         this.builder = new ReplicaBuilder(host, partitions);
         this.prefetcher = new ReplicaPrefetcher(host, this);
@@ -120,16 +117,18 @@ public final class ReplicaTransfers {
         return counts.get(kind.ordinal());
     }
 
-    private boolean hasPosition(Bucket bucket) {
-        return bucket.distinctBytes() >= BucketHolder.LARGE_BYTES
-                && bucket.largePayloadBytes() - bucket.duplicateBytes() <= payloadBytesMax;
+    /** Returns a chunk of a stream or a payload that this member has offered, or no bytes if it no longer has it. */
+    byte[] chunk(String id, int offset) {
+        return StreamedSnapshots.isId(id) ? streamed.chunk(id, offset) : named.chunk(id, offset);
+    }
+
+    private boolean namesPayloads(Bucket bucket) {
+        return bucket.largePayloadBytes() - bucket.duplicateBytes() > payloadBytesMax;
     }
 
     /** Encodes a whole bucket. Call it on the partition thread, or while no batch can run. */
     SplicedBytes encode(Bucket bucket) {
-        return hasPosition(bucket)
-                ? ReplicaCodec.positioned(bucket)
-                : host.transfer().encode(bucket);
+        return namesPayloads(bucket) ? named.encode(bucket) : ReplicaCodec.positioned(bucket);
     }
 
     /** Encodes a replica that Hazelcast sends. */
@@ -148,24 +147,19 @@ public final class ReplicaTransfers {
         boolean streams = migrating
                 && host.chunkExchange().replicas(Objects.requireNonNull(locator).member(), partition).stream()
                         .noneMatch(each -> each.getUuid().equals(destination));
-        if (tail != null) {
-            return streams ? streamIfLarge(tail) : tail;
-        }
-        return streams && hasPosition(bucket) ? positionedForOneReceiver(bucket) : encode(bucket);
+        return encode(bucket, tail, streams);
     }
 
-    private SplicedBytes positionedForOneReceiver(Bucket bucket) {
-        SplicedBytes snapshot = ReplicaCodec.positioned(bucket);
-        return streamed.offer(snapshot);
+    /** Returns the tail if there is one, and otherwise a snapshot. */
+    private SplicedBytes encode(Bucket bucket, @Nullable SplicedBytes tail, boolean mayStream) {
+        SplicedBytes bytes = tail == null ? encode(bucket) : tail;
+        long size = tail == null && !namesPayloads(bucket) ? bucket.distinctBytes() : bytes.length();
+        return mayStream && size >= BucketHolder.LARGE_BYTES ? streamed.offer(bytes) : bytes;
     }
 
     private @Nullable SplicedBytes tail(int partition, Bucket bucket, ReplicaVersion from, boolean describesDisk) {
         ReplicaTail.Batches batches = tails.of(partition).between(from, bucket.replicaVersion());
         return batches == null ? null : ReplicaCodec.tail(partition, batches, bucket, describesDisk);
-    }
-
-    private SplicedBytes streamIfLarge(SplicedBytes tail) {
-        return tail.length() > BucketHolder.LARGE_BYTES ? streamed.offer(tail) : tail;
     }
 
     /** Returns the replica that a result of {@link #encode} describes. */
@@ -177,13 +171,14 @@ public final class ReplicaTransfers {
             builder.replicaArrived();
             return replica;
         }
-        if (!ReplicaCodec.isPositioned(bytes)) {
+        ReplicaCodec.Positioned snapshot = ReplicaCodec.isPositioned(bytes) ? ReplicaCodec.readPositioned(bytes) : null;
+        if (snapshot == null || snapshot.snapshot().bucketBytes() < BucketHolder.LARGE_BYTES) {
             count(Kind.SMALL);
-            return new BucketHolder(host.transfer().decode(bytes));
+            return new BucketHolder(snapshot == null ? named.decode(bytes) : snapshot.decode(host.limits()));
         }
         count(Kind.SNAPSHOT);
         builder.replicaArrived();
-        return ReplicaCodec.readPositioned(bytes).toPending(host.limits());
+        return snapshot.toPending(host.limits());
     }
 
     /** Makes the destination of a planned migration prefetch the partition. The result completes when it is ready. */
@@ -204,10 +199,10 @@ public final class ReplicaTransfers {
             holder.setPartition(partition);
             tails.expectMigration(partition);
             SplicedBytes tail = copy == null ? null : tail(partition, bucket, copy, true);
-            if (tail != null) {
-                return streamIfLarge(tail).toByteArray();
-            }
-            return hasPosition(bucket) ? positionedForOneReceiver(bucket).toByteArray() : NOTHING;
+            // A snapshot that names its payloads cannot be logged as it arrives, so it travels with the migration.
+            return tail == null && namesPayloads(bucket)
+                    ? NOTHING
+                    : encode(bucket, tail, true).toByteArray();
         });
     }
 

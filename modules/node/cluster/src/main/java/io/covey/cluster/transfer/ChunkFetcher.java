@@ -19,7 +19,7 @@ final class ChunkFetcher {
      * @param chunkBytes the size of the chunks in which the sender serves this id
      * @throws HazelcastException if a chunk is missing. The transfer must then be repeated
      */
-    static byte[] fetch(BucketTransfer.PayloadSource members, String sender, String id, int length, int chunkBytes) {
+    static byte[] fetch(NamedPayloads.PayloadSource members, String sender, String id, int length, int chunkBytes) {
         byte[] bytes = new byte[length];
         Queue<Supplier<byte[]>> inFlight = new ArrayDeque<>();
         long requested = 0;

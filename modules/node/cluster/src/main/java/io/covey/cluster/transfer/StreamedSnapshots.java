@@ -28,14 +28,14 @@ public final class StreamedSnapshots {
     /** Replaces {@link #IDLE_NANOS_MAX} while the snapshots exceed their memory limit. */
     static final long IDLE_NANOS_WHEN_FULL = TimeUnit.SECONDS.toNanos(2);
 
-    /** The first byte of a reference. It differs from those of {@code ReplicaCodec} and {@link BucketTransfer}. */
+    /** The first byte of a reference. It differs from those of {@code ReplicaCodec} and {@link NamedPayloads}. */
     private static final int REFERENCE = 0x7C;
 
     private static final String ID_PREFIX = "snapshot:";
     private static final int REFERENCE_CAPACITY = 128;
     private static final byte[] GONE = {};
 
-    private final BucketTransfer.PayloadSource members;
+    private final NamedPayloads.PayloadSource members;
     private final LongSupplier nanos;
     private final long bytesMax;
     private final Map<String, Outgoing> outgoing = new ConcurrentHashMap<>();
@@ -70,7 +70,7 @@ public final class StreamedSnapshots {
         }
     }
 
-    public StreamedSnapshots(BucketTransfer.PayloadSource members, LongSupplier nanos, long bytesMax) {
+    public StreamedSnapshots(NamedPayloads.PayloadSource members, LongSupplier nanos, long bytesMax) {
         this.bytesMax = bytesMax;
         this.members = members;
         this.nanos = nanos;

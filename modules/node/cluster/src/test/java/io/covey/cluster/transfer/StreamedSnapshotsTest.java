@@ -21,7 +21,7 @@ class StreamedSnapshotsTest {
     private int largestChunk;
 
     private final StreamedSnapshots snapshots = new StreamedSnapshots(
-            new BucketTransfer.PayloadSource() {
+            new NamedPayloads.PayloadSource() {
                 @Override
                 public String self() {
                     return "sender";

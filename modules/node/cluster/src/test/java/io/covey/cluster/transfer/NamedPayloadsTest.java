@@ -21,10 +21,10 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** A bucket with many bytes of large payloads is sent without them. */
-class BucketTransferTest implements BucketTransfer.PayloadSource {
+class NamedPayloadsTest implements NamedPayloads.PayloadSource {
     private static final int BYTES = 2_500_000;
-    private final BucketTransfer sender = new BucketTransfer(BucketLimits.DEFAULT, BYTES, this);
-    private final BucketTransfer receiver = new BucketTransfer(BucketLimits.DEFAULT, BYTES, this);
+    private final NamedPayloads sender = new NamedPayloads(BucketLimits.DEFAULT, this);
+    private final NamedPayloads receiver = new NamedPayloads(BucketLimits.DEFAULT, this);
     private final Bucket bucket = new Bucket(BucketLimits.DEFAULT);
     private UnaryOperator<byte[]> network = UnaryOperator.identity();
     private int fetchedBytes;
@@ -70,11 +70,11 @@ class BucketTransferTest implements BucketTransfer.PayloadSource {
     }
 
     @Test
-    void fewPayloadBytesStayInTheSnapshot() {
+    void theSnapshotOfThePreviousReleaseHasNoHeader() {
         retain(3);
 
-        assertThat(sender.encode(bucket).toByteArray())
-                .isEqualTo(bucket.serialize().toByteArray());
+        assertThat(receiver.decode(bucket.serialize().toByteArray()).digest()).isEqualTo(bucket.digest());
+        assertThat(fetchedBytes).isZero();
     }
 
     @Test

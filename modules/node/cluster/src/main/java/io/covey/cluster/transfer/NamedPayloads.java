@@ -22,19 +22,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Encodes and decodes whole buckets for other members. Hazelcast holds about five copies of whatever it sends, so a bucket with many bytes of large payloads
- * names them by SHA-256 instead. The receiver uses those that it has, and fetches the others from the sender in chunks. Thread-safe.
+ * Encodes and decodes a snapshot that names its large payloads by SHA-256. The receiver uses those that it has, and
+ * fetches the others from the sender. Buckets share such payloads, so a snapshot with them can be too large for the free
+ * heap. Thread-safe.
  */
-public final class BucketTransfer {
+public final class NamedPayloads {
     private static final int CHUNK_BYTES = 1 << 20;
 
-    /** The first byte of a bucket without its payloads. A plain snapshot begins with its format, a small number. */
+    /** The first byte. Covey 0.5 also sends a snapshot without a header, which begins with its format, a small number. */
     private static final int WITHOUT_PAYLOADS = 0x7F;
 
     private static final int HEAD_CAPACITY = 256;
 
     private final BucketLimits limits;
-    private final long inlineBytesMax;
     private final PayloadSource members;
 
     /** Arrays are compared by identity. */
@@ -50,7 +50,7 @@ public final class BucketTransfer {
         String self();
 
         /**
-         * Returns {@link BucketTransfer#chunk} of a member. Blocks, and throws {@link HazelcastException} if the member
+         * Returns {@link NamedPayloads#chunk} of a member. Blocks, and throws {@link HazelcastException} if the member
          * does not respond.
          */
         byte[] fetch(String member, String digest, int offset);
@@ -61,19 +61,13 @@ public final class BucketTransfer {
         }
     }
 
-    /** @param inlineBytesMax a bucket with up to this many bytes of large payloads contains them */
-    public BucketTransfer(BucketLimits limits, long inlineBytesMax, PayloadSource members) {
+    public NamedPayloads(BucketLimits limits, PayloadSource members) {
         this.limits = limits;
-        this.inlineBytesMax = inlineBytesMax;
         this.members = members;
     }
 
     /** Encodes a bucket. On the partition's thread, or while no batch may run. */
     public SplicedBytes encode(Bucket bucket) {
-        SplicedBytes inline = bucket.snapshot();
-        if (inline.splicedBytes() <= inlineBytesMax) {
-            return inline;
-        }
         List<byte[]> payloads = new ArrayList<>();
         SplicedBytes snapshot = bucket.snapshot(new PayloadReferences(payloads));
         offered.values().removeIf(reference -> reference.refersTo(null));
