@@ -128,6 +128,11 @@ public record ClusterSettings(
         public int backupsForWrite(int formatVersion) {
             return formatVersion < FormatVersion.MAJORITY_WRITES ? backupCount : backupsRequired();
         }
+
+        /** Returns how many replicas a batch needs at a format version, including the owner's. */
+        public int replicasForWrite(int formatVersion) {
+            return backupsForWrite(formatVersion) + 1;
+        }
     }
 
     /**
@@ -422,7 +427,7 @@ public record ClusterSettings(
 
     /** Returns how many nodes a cluster of this size needs to serve: an owner also rejects batches without its backups. */
     public int nodesNeededOf(int count, int formatVersion) {
-        return Math.max(quorumOf(count), buckets.backupsForWrite(formatVersion) + 1);
+        return Math.max(quorumOf(count), buckets.replicasForWrite(formatVersion));
     }
 
     private static void require(boolean condition, String message) {

@@ -173,7 +173,7 @@ public final class ExclusionMonitor {
                 entries,
                 size,
                 settings.nodesNeededOf(size, memberVitals.formatVersion()),
-                settings.buckets().backupsForWrite(memberVitals.formatVersion()) + 1,
+                settings.buckets().replicasForWrite(memberVitals.formatVersion()),
                 settings.buckets().partitionCount());
     }
 

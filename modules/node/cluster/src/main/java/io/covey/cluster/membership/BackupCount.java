@@ -1,6 +1,7 @@
 package io.covey.cluster.membership;
 
 import com.hazelcast.cluster.Member;
+import com.hazelcast.config.MemberAttributeConfig;
 import com.hazelcast.core.HazelcastInstance;
 import io.covey.cluster.ClusterMaps;
 import io.covey.cluster.ClusterSettings;
@@ -25,8 +26,8 @@ public final class BackupCount {
     /** Member attribute: the count that the member uses. The other members see its value from before it joined. */
     public static final String ATTRIBUTE = "covey.backup-count";
 
-    /** Member attribute: whether that count {@linkplain #isProvisional(ClusterSettings, ClusterStorage) is provisional}. */
-    public static final String PROVISIONAL = "covey.backup-count-provisional";
+    /** Member attribute: whether that count is only that of a new cluster, which any other member's count overrides. */
+    private static final String PROVISIONAL = "covey.backup-count-provisional";
 
     static final String KEY = "cluster.backup-count";
 
@@ -41,9 +42,13 @@ public final class BackupCount {
                 : configured;
     }
 
-    /** Returns whether a member's count is only that of a new cluster, which any other member's count overrides. */
-    public static boolean isProvisional(ClusterSettings settings, ClusterStorage storage) {
-        return settings.buckets().isAutomatic() && storage.formation().isEmpty();
+    /** Sets the attributes with which a member joins. */
+    public static void publish(ClusterSettings settings, ClusterStorage storage, MemberAttributeConfig attributes) {
+        boolean provisional =
+                settings.buckets().isAutomatic() && storage.formation().isEmpty();
+        attributes
+                .setAttribute(ATTRIBUTE, Integer.toString(settings.buckets().backupCount()))
+                .setAttribute(PROVISIONAL, Boolean.toString(provisional));
     }
 
     private static boolean isProvisional(Member member) {

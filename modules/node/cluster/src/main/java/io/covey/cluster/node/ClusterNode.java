@@ -161,8 +161,6 @@ public final class ClusterNode {
         warnIfUnauthenticated(own);
         awaitNames(own);
         Config config = HazelcastConfiguration.of(own, eventLoops, incarnation, nodeId, host);
-        config.getMemberAttributeConfig()
-                .setAttribute(BackupCount.PROVISIONAL, Boolean.toString(BackupCount.isProvisional(own, storage)));
         hazelcast = join(own, config);
         settings = BackupCount.afterJoin(own, hazelcast, storage);
         host.setReplication(settings.buckets());

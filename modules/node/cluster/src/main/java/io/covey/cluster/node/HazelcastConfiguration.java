@@ -220,13 +220,11 @@ public final class HazelcastConfiguration {
     private void member(long incarnation, String nodeId, PartitionHost host) {
         host.format().publish(config.getMemberAttributeConfig());
         host.storage().recoveryOverride().publish(config.getMemberAttributeConfig());
+        BackupCount.publish(settings, host.storage(), config.getMemberAttributeConfig());
         RemovedNodes.publish(host.storage(), config.getMemberAttributeConfig());
         config.getMemberAttributeConfig()
                 .setAttribute(MemberAttributes.NODE_ID, nodeId)
                 .setAttribute(MemberAttributes.EXCLUSION, "true")
-                .setAttribute(
-                        BackupCount.ATTRIBUTE,
-                        Integer.toString(settings.buckets().backupCount()))
                 .setAttribute(
                         MemberAttributes.MINIMUM,
                         Integer.toString(settings.members().minimum()))
