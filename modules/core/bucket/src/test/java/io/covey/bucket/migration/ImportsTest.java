@@ -6,6 +6,7 @@ import io.covey.bucket.TestBucket;
 import io.covey.bucket.batch.MemoryPressure;
 import io.covey.bucket.chunk.ChunkFormat;
 import io.covey.bucket.chunk.SpilledEntry;
+import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand.ImportStep;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.Result.Imported.Status;
@@ -108,6 +109,19 @@ class ImportsTest {
                             .mapToObj(part -> "part " + part)
                             .toList());
         }
+    }
+
+    @Test
+    void anUnreleasedPacketIdSurvivesARestartAndDoesNotHoldTheWatermark() {
+        send(1, new ImportItem.Session("c", TestBucket.NEVER_EXPIRES, "", List.of(), 0, 0, List.of(9), List.of()));
+        bucket.restart();
+        long epoch = bucket.connect("c").epoch();
+
+        Result.Qos2Received retry = bucket.run(new Command.ReceiveQos2("c", epoch, 9, false));
+        Result.Qos2Received next = bucket.run(new Command.ReceiveQos2("c", epoch, 10, false));
+
+        assertThat(retry.number()).isEqualTo(Result.PendingPubrel.IMPORTED);
+        assertThat(next.floor()).isEqualTo(next.number()).isLessThan(Result.PendingPubrel.IMPORTED);
     }
 
     private Status send(long number, ImportItem item) {
