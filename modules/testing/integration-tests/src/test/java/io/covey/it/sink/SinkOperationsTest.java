@@ -148,7 +148,8 @@ class SinkOperationsTest {
         awaitCount("dead", "delivered", 1);
         assertThat(covey(0, "dead", "--purge")).contains("1 dead letters purged");
         awaitCount("dead", "deadLetters", 0);
-        assertThat(cluster.node(1).get("/api/v1/audit")).contains("replayed 1 dead letters", "purged 1 dead letters");
+        assertThat(cluster.node(1).get("/api/v1/audit"))
+                .contains("replayed 1 dead letters", "purges the dead letters; 1 dead letter");
     }
 
     @Test
