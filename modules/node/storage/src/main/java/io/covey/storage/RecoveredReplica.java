@@ -5,6 +5,7 @@ import io.covey.bucket.batch.AppliedBatch;
 import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.bucket.model.BucketVersion;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,7 +18,7 @@ public final class RecoveredReplica {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveredReplica.class);
 
     private final int partition;
-    private final LastBatches lastBatches;
+    private final Function<BucketVersion, List<AppliedBatch>> lastBatches;
     private volatile State state;
     private volatile @Nullable ReplicaVersion undecodable;
 
@@ -33,13 +34,13 @@ public final class RecoveredReplica {
      * @param damage why later batches are missing, or null if none are
      */
     public RecoveredReplica(int partition, @Nullable Bucket bucket, @Nullable String damage) {
-        this(partition, bucket, null, damage, 0, new LastBatches());
+        this(partition, bucket, null, damage, 0, earlier -> List.of());
     }
 
     /**
      * @param encoded the replica if it is not decoded, otherwise null. Its chunks must be in the chunk store
      * @param replayNanos how long it took to apply the log to the bucket
-     * @param lastBatches must not change afterwards
+     * @param lastBatches returns the log's batches after a version, or an empty list if they are not all there
      */
     public RecoveredReplica(
             int partition,
@@ -47,7 +48,7 @@ public final class RecoveredReplica {
             @Nullable EncodedReplica encoded,
             @Nullable String damage,
             long replayNanos,
-            LastBatches lastBatches) {
+            Function<BucketVersion, List<AppliedBatch>> lastBatches) {
         this.lastBatches = lastBatches;
         this.partition = partition;
         this.state = new State(bucket, encoded, damage, replayNanos);
@@ -59,7 +60,11 @@ public final class RecoveredReplica {
 
     /** Returns the batches after an earlier version, with which another disk catches up, or null if they are not all here. */
     public @Nullable List<AppliedBatch> batchesAfter(BucketVersion earlier) {
-        return lastBatches.between(earlier, version());
+        List<AppliedBatch> missing = lastBatches.apply(earlier);
+        return !missing.isEmpty()
+                        && ReplicaVersion.after(missing.getLast().step()).equals(version())
+                ? missing
+                : null;
     }
 
     /** Returns why later batches are missing, or null if none are. */

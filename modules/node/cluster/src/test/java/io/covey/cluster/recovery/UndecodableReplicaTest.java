@@ -12,7 +12,6 @@ import io.covey.bucket.model.BucketVersion;
 import io.covey.protocol.ByteReader;
 import io.covey.routing.ShardAddress;
 import io.covey.storage.EncodedReplica;
-import io.covey.storage.LastBatches;
 import io.covey.storage.RecoveredReplica;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -33,7 +32,7 @@ class UndecodableReplicaTest {
                 new EncodedReplica(truncated, in -> Bucket.restore(in, BucketLimits.DEFAULT)),
                 null,
                 0,
-                new LastBatches());
+                earlier -> List.of());
     }
 
     @Test

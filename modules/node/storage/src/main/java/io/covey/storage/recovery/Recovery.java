@@ -12,7 +12,6 @@ import io.covey.bucket.model.UnknownFormatException;
 import io.covey.protocol.ByteReader;
 import io.covey.storage.CorruptFileException;
 import io.covey.storage.EncodedReplica;
-import io.covey.storage.LastBatches;
 import io.covey.storage.LogFormat;
 import io.covey.storage.RecoveredReplica;
 import io.covey.storage.StorageDamage;
@@ -450,7 +449,12 @@ public final class Recovery implements LogReader.Visitor {
         PartitionState recovered = partitions[partition];
         String damage = recovered.damage == null ? recovered.suspectedDamage : recovered.damage;
         return new RecoveredReplica(
-                partition, recovered.bucket, recovered.encoded, damage, recovered.replayNanos, recovered.lastBatches);
+                partition,
+                recovered.bucket,
+                recovered.encoded,
+                damage,
+                recovered.replayNanos,
+                recovered.lastBatches::after);
     }
 
     List<StorageDamage> faults() {

@@ -1,4 +1,4 @@
-package io.covey.storage;
+package io.covey.storage.recovery;
 
 import io.covey.bucket.batch.AppliedBatch;
 import io.covey.bucket.batch.BatchCodec;
@@ -7,6 +7,7 @@ import io.covey.bucket.batch.ReplicationStep;
 import io.covey.bucket.model.BucketVersion;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.ByteReader;
+import io.covey.storage.LogFormat;
 import io.covey.storage.format.PayloadPool;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The last consecutive batches of a partition in the log, with which another disk catches up after a full restart. They
  * may precede the snapshot: the node that stops last writes its snapshots after batches that the others have missed.
  */
-public final class LastBatches {
+final class LastBatches {
     /** The batches may take this fraction of their snapshot's size, or the minimum. */
     private static final int SNAPSHOT_BYTES_PER_KEPT_BYTE = 8;
 
@@ -43,7 +44,7 @@ public final class LastBatches {
      * @param sameLimits whether the record is a {@link LogFormat#BATCH_WITH_SAME_LIMITS}
      * @param body the record after its partition number
      */
-    public void add(boolean sameLimits, ByteReader body, long snapshotBytes) {
+    void add(boolean sameLimits, ByteReader body, long snapshotBytes) {
         ReplicationStep before = last;
         if (sameLimits && before == null) {
             return;
@@ -76,16 +77,11 @@ public final class LastBatches {
         }
     }
 
-    /** Returns the batches that lead from one state to another, or null if they are not all here. */
-    @Nullable
-    List<AppliedBatch> between(BucketVersion from, @Nullable ReplicaVersion to) {
-        List<AppliedBatch> missing = entries.stream()
-                .dropWhile(each -> !each.step.before().equals(from))
+    /** Returns the batches after a version, or an empty list if they are not all here. */
+    List<AppliedBatch> after(BucketVersion earlier) {
+        return entries.stream()
+                .dropWhile(each -> !each.step.before().equals(earlier))
                 .map(Entry::decode)
                 .toList();
-        return missing.isEmpty()
-                        || !ReplicaVersion.after(missing.getLast().step()).equals(to)
-                ? null
-                : missing;
     }
 }
