@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param last the stamp at which it ends
  * @param filter a Topic Filter, or the empty string for all topics
  */
-public record HistoryWindow(long scan, long after, long last, String filter) {
+public record HistoryWindow(long scan, long after, long last, String filter) implements QueueRead.Search {
     /** A read stops after this many bytes, so that the other queues of the partition do not wait for long. */
     private static final long SCANNED_BYTES_MAX = 8 << 20;
 
@@ -33,8 +33,10 @@ public record HistoryWindow(long scan, long after, long last, String filter) {
      * @param after the stamp up to which the scan has passed now
      * @param position where the next read of this run starts
      */
-    public record Progress(long scan, long before, long after, long position, long matched) {
-        void write(ByteWriter out) {
+    public record Progress(long scan, long before, long after, long position, long matched)
+            implements QueuePart.Finding {
+        @Override
+        public void write(ByteWriter out) {
             out.i64(scan).varLong(before).varLong(after).varLong(position).varLong(matched);
         }
 
@@ -113,7 +115,6 @@ public record HistoryWindow(long scan, long after, long last, String filter) {
                 RunFront.unknown(read.nowMillis()),
                 false,
                 TenantSizes.NONE,
-                null,
                 progress);
     }
 }

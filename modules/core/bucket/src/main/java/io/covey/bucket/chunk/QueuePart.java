@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param next the message that follows them
  * @param rewrite whether the kept messages are written to disk again, instead of staying in memory
  * @param tenants all these messages by tenant, if the run counts them
- * @param survey the result of a read for a recall, which has no other contents. Requires {@code FormatVersion.RECALLS}
- * @param progress null unless the part is the result of a search of a history, and leaves the run unchanged
+ * @param finding null unless the part is the result of a {@link QueueRead.Search}
  */
 public record QueuePart(
         QueueName queue,
@@ -32,12 +31,16 @@ public record QueuePart(
         RunFront next,
         boolean rewrite,
         TenantSizes tenants,
-        @Nullable RunSurvey survey,
-        HistoryWindow.@Nullable Progress progress) {
+        @Nullable Finding finding) {
     private static final int REWRITE = 1;
     private static final int WITH_TENANTS = 2;
     private static final int WITH_SURVEY = 4;
     private static final int WITH_PROGRESS = 64;
+
+    /** The result of a {@link QueueRead.Search}. A {@link RunSurvey} requires {@code FormatVersion.RECALLS}. */
+    public sealed interface Finding permits RunSurvey, HistoryWindow.Progress {
+        void write(ByteWriter out);
+    }
 
     /** Creates a part that is removed from its run. */
     public QueuePart(
@@ -50,7 +53,7 @@ public record QueuePart(
             RunFront next,
             boolean rewrite,
             TenantSizes tenants) {
-        this(queue, run, from, drops, kept, size, next, rewrite, tenants, null, null);
+        this(queue, run, from, drops, kept, size, next, rewrite, tenants, null);
     }
 
     /** Creates a part of a run that does not count its messages by tenant. */
@@ -140,16 +143,16 @@ public record QueuePart(
         part.next.write(out);
         out.u8((part.rewrite ? REWRITE : 0)
                 | (part.tenants.isEmpty() ? 0 : WITH_TENANTS)
-                | (part.survey == null ? 0 : WITH_SURVEY)
-                | (part.progress == null ? 0 : WITH_PROGRESS));
+                | switch (part.finding) {
+                    case null -> 0;
+                    case RunSurvey _ -> WITH_SURVEY;
+                    case HistoryWindow.Progress _ -> WITH_PROGRESS;
+                });
         if (!part.tenants.isEmpty()) {
             part.tenants.write(out);
         }
-        if (part.survey != null) {
-            part.survey.write(out);
-        }
-        if (part.progress != null) {
-            part.progress.write(out);
+        if (part.finding != null) {
+            part.finding.write(out);
         }
     }
 
@@ -163,9 +166,12 @@ public record QueuePart(
         RunFront next = RunFront.read(in);
         int flags = in.u8();
         TenantSizes tenants = (flags & WITH_TENANTS) == 0 ? TenantSizes.NONE : TenantSizes.read(in);
-        RunSurvey survey = (flags & WITH_SURVEY) == 0 ? null : RunSurvey.read(in);
-        HistoryWindow.Progress progress = (flags & WITH_PROGRESS) == 0 ? null : HistoryWindow.Progress.read(in);
-        return new QueuePart(
-                queue, run, from, drops, kept, size, next, (flags & REWRITE) != 0, tenants, survey, progress);
+        Finding finding = null;
+        if ((flags & WITH_SURVEY) != 0) {
+            finding = RunSurvey.read(in);
+        } else if ((flags & WITH_PROGRESS) != 0) {
+            finding = HistoryWindow.Progress.read(in);
+        }
+        return new QueuePart(queue, run, from, drops, kept, size, next, (flags & REWRITE) != 0, tenants, finding);
     }
 }

@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param tracked whether the part must list the tracked messages that it drops
  * @param marksSent whether the format version lets that list say which messages were sent
  * @param purgedTenant the tenant whose messages are dropped, or the empty string
- * @param survey if not null, the read only surveys the range, and neither drops nor keeps a message
- * @param window null unless the read searches a history, from any position of the run
+ * @param search null unless the read only searches the range, which may then start at any position of the run
  */
 public record QueueRead(
         QueueName queue,
@@ -38,8 +37,10 @@ public record QueueRead(
         boolean tracked,
         boolean marksSent,
         String purgedTenant,
-        RunSurvey.@Nullable Request survey,
-        @Nullable HistoryWindow window) {
+        @Nullable Search search) {
+    /** Makes a read report a {@link QueuePart.Finding}, instead of removing messages from the run. */
+    public sealed interface Search permits RunSurvey.Request, HistoryWindow {}
+
     /** Creates a search of a history. With {@code keepBytes} of 0, it only counts. */
     public static QueueRead ofHistory(
             QueueName queue, ChunkRange range, RunSize size, long keepBytes, long nowMillis, HistoryWindow window) {
@@ -56,7 +57,6 @@ public record QueueRead(
                 false,
                 false,
                 "",
-                null,
                 window);
     }
 
@@ -73,16 +73,14 @@ public record QueueRead(
             TenantSizes tenants,
             boolean tracked,
             boolean marksSent) {
-        this(
-                queue, range, size, excess, keepBytes, rewrite, limits, nowMillis, tenants, tracked, marksSent, "",
-                null, null);
+        this(queue, range, size, excess, keepBytes, rewrite, limits, nowMillis, tenants, tracked, marksSent, "", null);
     }
 
     /** Returns a copy that also drops the messages of a tenant. */
     public QueueRead purging(String tenant) {
         return new QueueRead(
                 queue, range, size, excess, keepBytes, rewrite, limits, nowMillis, tenants, tracked, marksSent, tenant,
-                survey, window);
+                search);
     }
 
     /** Returns a read that surveys a range of a run. */
@@ -101,8 +99,7 @@ public record QueueRead(
                 false,
                 false,
                 "",
-                survey,
-                null);
+                survey);
     }
 
     /** Creates a read of a run that needs neither counts by tenant nor outcomes. */
@@ -133,19 +130,21 @@ public record QueueRead(
      * @param payloads creates the reader that deduplicates large payloads
      */
     public @Nullable QueuePart execute(ChunkSource source, Supplier<PayloadReader> payloads) {
-        if (window != null) {
-            return window.search(this, source, payloads);
-        }
-        RunScan scan = new RunScan(this, source, payloads);
-        return survey == null ? scan.scan() : scan.survey(survey);
+        return switch (search) {
+            case null -> new RunScan(this, source, payloads).scan();
+            case RunSurvey.Request survey -> new RunScan(this, source, payloads).survey(survey);
+            case HistoryWindow window -> window.search(this, source, payloads);
+        };
     }
 
     /** Returns a part that drops the unreadable messages at the front of the run, or null if the first is readable. */
     public @Nullable QueuePart skipUnreadable(ChunkSource source, Supplier<PayloadReader> payloads) {
-        if (survey != null) {
+        if (search instanceof RunSurvey.Request) {
             return null;
         }
         QueuePart unreadable = new RunScan(this, source, payloads).skipUnreadable();
-        return window == null || unreadable == null ? unreadable : window.skip(this, unreadable.messages());
+        return unreadable != null && search instanceof HistoryWindow window
+                ? window.skip(this, unreadable.messages())
+                : unreadable;
     }
 }

@@ -95,8 +95,7 @@ final class RunScan {
                         RunFront.unknown(0),
                         false,
                         TenantSizes.NONE,
-                        survey,
-                        null);
+                        survey);
     }
 
     /** Estimates the encoded size of the messages to drop and to keep. */

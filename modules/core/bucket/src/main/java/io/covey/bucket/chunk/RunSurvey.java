@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
  * @param recall the id of the recall
  * @param pieces consecutive messages, from {@link QueuePart#from} on
  */
-public record RunSurvey(long recall, List<Piece> pieces) {
+public record RunSurvey(long recall, List<Piece> pieces) implements QueuePart.Finding {
     private static final int PIECES_MAX = 128;
 
     /** A survey ends at this size, so that the loads for the partition's consumers do not wait for long. */
     public static final long BYTES_MAX = 4 << 20;
 
     /** Asks a {@link QueueRead} for a survey instead of messages. */
-    public record Request(long recall, RecallSelector selector) {}
+    public record Request(long recall, RecallSelector selector) implements QueueRead.Search {}
 
     /**
      * Consecutive messages with the same verdict.
@@ -113,7 +113,8 @@ public record RunSurvey(long recall, List<Piece> pieces) {
         return pieces.isEmpty() ? null : new RunSurvey(request.recall, pieces);
     }
 
-    void write(ByteWriter out) {
+    @Override
+    public void write(ByteWriter out) {
         ListCodec.write(pieces, Piece::write, out.i64(recall));
     }
 

@@ -8,6 +8,7 @@ import io.covey.bucket.broadcast.LogStorage;
 import io.covey.bucket.chunk.Chunk;
 import io.covey.bucket.chunk.HistoryWindow;
 import io.covey.bucket.chunk.QueuePart;
+import io.covey.bucket.chunk.RunSurvey;
 import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
@@ -233,8 +234,8 @@ public final class QueueSpiller {
     public Result load(MaintenanceCommand.LoadSpilled load, long nowMillis) {
         List<Result.QueuesLoaded.Consumer> consumers = new ArrayList<>();
         for (QueuePart part : load.parts()) {
-            if (part.survey() != null) {
-                recalls.apply(part, part.survey(), nowMillis, changed -> dispatch(changed, nowMillis, consumers));
+            if (part.finding() instanceof RunSurvey survey) {
+                recalls.apply(part, survey, nowMillis, changed -> dispatch(changed, nowMillis, consumers));
                 continue;
             }
             if (spillIndex.deleted().apply(part)) {
@@ -266,8 +267,7 @@ public final class QueueSpiller {
 
     private void loadHistory(QueuePart part, long nowMillis) {
         GroupHistory history = groups.histories().find(part.queue());
-        HistoryWindow.Progress progress = part.progress();
-        if (history != null && progress != null) {
+        if (history != null && part.finding() instanceof HistoryWindow.Progress progress) {
             history.loaded(part, progress, nowMillis);
         } else if (history != null) {
             apply(part, history.stored(), nowMillis);

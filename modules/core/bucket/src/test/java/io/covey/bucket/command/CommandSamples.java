@@ -174,8 +174,7 @@ final class CommandSamples extends Samples<Command> {
                         RunFront.unknown(0),
                         false,
                         TenantSizes.NONE,
-                        new RunSurvey(314, List.of(piece)),
-                        null))));
+                        new RunSurvey(314, List.of(piece))))));
     }
 
     private void events() {
@@ -277,7 +276,6 @@ final class CommandSamples extends Samples<Command> {
                         RunFront.unknown(304),
                         false,
                         TenantSizes.NONE,
-                        null,
                         new HistoryWindow.Progress(-305, 306, 307, 308, 309)))));
         GroupDeadLetter named = new GroupDeadLetter(301, GroupDeadLetter.Cause.STOPPED, "w", message);
         add("member", new DeclarationCommand.ReplayDeadLetters(GROUP, "s", 302, List.of(named, letter)));
