@@ -121,7 +121,7 @@ public final class QueueMove {
             describeTarget(target -> report("the session of '" + request.to() + "' "
                     + (target == null ? "was deleted or has expired" : "is not persistent, so it has no queue")));
         } else if (status == MoveDelivery.Status.UNKNOWN) {
-            report("another node has finished a step, so up to " + messages + " more messages may have moved");
+            report("another attempt has finished a step, so up to " + messages + " more messages may have moved");
         } else if (messages > 1) {
             stepMax = messages / 2; // the target appends all messages of a step or none
             startStep();

@@ -99,21 +99,23 @@ public final class QueueMoves {
     public Result append(MaintenanceCommand.AppendMoved append, long nowMillis) {
         DeduplicationId origin = append.origin();
         DurableState target = findDurable(append.clientId());
-        if (origins.isFinished(origin.rejection())) {
+        DeduplicationId rejection = origin.rejection();
+        boolean isRecorded = origins.isDuplicate(origin) && !origins.isFinished(origin);
+        if (!isRecorded && origins.isFinished(rejection)) {
             return EmptyResults.DONE; // another attempt has finished the step, and the record of its result is gone
         }
         // Once one attempt is rejected, the source may restore the messages, so every later attempt is rejected too.
-        boolean wasRejected = origins.isDuplicate(origin.rejection());
+        boolean wasRejected = !isRecorded && origins.isDuplicate(rejection);
         if (!wasRejected && origins.isDuplicate(origin)) {
             return consumerOf(target);
         }
         if (target == null || target.session().isSinkQueue() || SessionKind.isWithheld(append.clientId())) {
-            origins.record(origin.rejection(), nowMillis);
+            origins.record(rejection, nowMillis);
             return EmptyResults.FENCED;
         }
         QuotaReason exceeded = wasRejected ? QuotaReason.QUEUE : checkQuota(target.queue(), append.entries());
         if (exceeded != null) {
-            origins.record(origin.rejection(), nowMillis);
+            origins.record(rejection, nowMillis);
             return new Result.QuotaExceeded(exceeded);
         }
         origins.record(origin, nowMillis);

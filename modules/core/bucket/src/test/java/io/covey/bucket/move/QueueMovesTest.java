@@ -71,8 +71,23 @@ class QueueMovesTest {
         source.run(new MaintenanceCommand.FinishMove(first.number(), true));
         assertThat(append(start(source, 1))).isInstanceOf(Result.QuotaExceeded.class);
 
-        assertThat(append(first)).isInstanceOf(Result.Done.class);
+        assertThat(append(first)).isInstanceOf(Result.QueuesLoaded.class);
         assertThat(target.describe("to").queue().messages()).isEqualTo(1);
+    }
+
+    @Test
+    void aLateAttemptOfARejectedStepIsNotAppended() {
+        source.close("from", fill(source, "1", "2", "3"));
+        target.close("to", target.connect("to").epoch());
+        target.active = BucketLimits.DEFAULT.withQueues(1, 1 << 20, QueueOverflow.DROP_OLDEST);
+        OutboxEntry first = start(source, 2);
+        assertThat(append(first)).isInstanceOf(Result.QuotaExceeded.class);
+        source.run(new MaintenanceCommand.FinishMove(first.number(), false));
+        assertThat(append(start(source, 2))).isInstanceOf(Result.QuotaExceeded.class);
+        target.active = BucketLimits.DEFAULT;
+
+        assertThat(append(first)).isInstanceOf(Result.Done.class);
+        assertThat(target.describe("to").queue().messages()).isZero();
     }
 
     @Test
