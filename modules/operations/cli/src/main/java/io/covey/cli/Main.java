@@ -148,7 +148,7 @@ public final class Main {
      * Builds the parser with only the command named by the first argument, if there is one. Introspecting all commands
      * takes longer than starting a node.
      */
-    static CommandLine commandLine(String[] args) {
+    public static CommandLine commandLine(String[] args) {
         List<Class<?>> named = COMMANDS.stream()
                 .filter(command -> args.length > 0 && name(command).equals(args[0]))
                 .toList();

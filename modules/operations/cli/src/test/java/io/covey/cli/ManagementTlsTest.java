@@ -64,7 +64,7 @@ class ManagementTlsTest {
     }
 
     private int run(String... arguments) {
-        CommandLine commandLine = Main.commandLine();
+        CommandLine commandLine = Main.commandLine(arguments);
         PrintWriter out = new PrintWriter(told, true);
         return commandLine.setOut(out).setErr(out).execute(arguments);
     }

@@ -27,10 +27,11 @@ public final class CoveyCommand {
     /** Runs a command in this JVM with this standard input. The command may fail. */
     public static Result attempt(String input, List<String> arguments) {
         try (ThreadConsole console = new ThreadConsole(input)) {
-            int actual = Main.commandLine()
+            String[] line = arguments.toArray(String[]::new);
+            int actual = Main.commandLine(line)
                     .setOut(console.writer())
                     .setErr(console.writer())
-                    .execute(arguments.toArray(String[]::new));
+                    .execute(line);
             return new Result(actual, console.output());
         }
     }

@@ -88,7 +88,7 @@ class PasswordCommandTest {
 
     private int run(byte[] typed, String... arguments) {
         System.setIn(new ByteArrayInputStream(typed));
-        CommandLine commandLine = Main.commandLine();
+        CommandLine commandLine = Main.commandLine(arguments);
         commandLine.setErr(new PrintWriter(errs, true));
         return commandLine.execute(arguments);
     }

@@ -140,7 +140,7 @@ class HealthCommandTest {
     }
 
     private int run(String... arguments) {
-        CommandLine commandLine = Main.commandLine();
+        CommandLine commandLine = Main.commandLine(arguments);
         PrintWriter out = new PrintWriter(errs, true);
         commandLine.setOut(out).setErr(out);
         return commandLine.execute(arguments);

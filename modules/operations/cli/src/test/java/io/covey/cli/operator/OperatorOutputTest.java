@@ -56,9 +56,10 @@ class OperatorOutputTest {
         System.setOut(new PrintStream(output, true, UTF_8));
         System.setErr(System.out);
         try {
-            int actual = Main.commandLine()
+            String[] line = (command + " --management " + address).split(" ");
+            int actual = Main.commandLine(line)
                     .setErr(new PrintWriter(output, true, UTF_8))
-                    .execute((command + " --management " + address).split(" "));
+                    .execute(line);
             assertThat(actual).as(output.toString(UTF_8)).isEqualTo(exitStatus);
             return output.toString(UTF_8).replace(address, "NODE");
         } finally {
