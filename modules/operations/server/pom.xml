@@ -10,6 +10,11 @@
   <artifactId>covey-server</artifactId>
   <name>Covey :: server</name>
 
+  <properties>
+    <!-- The remaining modules wait for this one, so its tests use a second core. -->
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.covey</groupId>

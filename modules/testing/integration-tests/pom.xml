@@ -303,21 +303,23 @@
             <artifactId>maven-surefire-plugin</artifactId>
             <executions>
               <execution>
-                <!-- Classes that mostly wait run two at a time. -->
+                <!-- Classes that mostly wait run concurrently. -->
                 <id>default-test</id>
                 <configuration>
                   <groups>(${test.tags}) &amp; (${concurrent.tags})</groups>
-                  <forkCount>2</forkCount>
+                  <forkCount>${concurrent.forks}</forkCount>
                 </configuration>
               </execution>
               <execution>
-                <!-- All other classes run alone, and so does a test whose time bounds are asserted. -->
+                <!-- All other classes run alone, and so does a test whose time bounds are asserted. In the gate, one JVM
+                     runs AllFeaturesTest while a second runs the classes that share a cluster. -->
                 <id>alone</id>
                 <goals>
                   <goal>test</goal>
                 </goals>
                 <configuration>
                   <groups>(${test.tags}) &amp; !(${concurrent.tags})</groups>
+                  <forkCount>${alone.forks}</forkCount>
                   <!-- Containers come last, after the module simulation: a nice level does not apply across cgroups. -->
                   <runOrder>reversealphabetical</runOrder>
                   <excludes>
