@@ -45,6 +45,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -53,6 +54,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * acknowledged before the backup, and not consumed, must arrive afterwards [consistent backup].
  */
 @NullMarked
+@Tag("slow")
 class BackupSimulationTest {
     private static final int SEEDS = Integer.getInteger("covey.backup.seeds", 40);
     private static final int EXPIRY_SECONDS = 3_600;

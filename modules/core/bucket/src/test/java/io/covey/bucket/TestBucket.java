@@ -169,8 +169,9 @@ public final class TestBucket {
                     .isEqualTo(owner.statistics().queues());
             return lastResult;
         }
-        assertThat(backup.digest()).isEqualTo(owner.digest());
-        assertThat(copy(owner, limits).digest()).isEqualTo(owner.digest());
+        long digest = owner.digest();
+        assertThat(backup.digest()).isEqualTo(digest);
+        assertThat(copy(owner, limits).digest()).isEqualTo(digest);
         return lastResult;
     }
 

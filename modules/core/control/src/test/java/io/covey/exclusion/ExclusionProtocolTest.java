@@ -11,12 +11,14 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks [safe exclusion] and the decision time of [degraded progress]. */
+@Tag("slow")
 class ExclusionProtocolTest {
     private ProbingCluster cluster = new ProbingCluster(3, 1);
 

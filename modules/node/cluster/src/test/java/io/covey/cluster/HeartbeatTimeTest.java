@@ -6,8 +6,10 @@ import com.hazelcast.internal.cluster.impl.ClusterClockImpl;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class HeartbeatTimeTest {
     private static final long START = 1_700_000_000_000L;
     private static final UUID OLDEST = new UUID(0, 1);

@@ -33,6 +33,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Two nodes share a real bucket. The first rehashes passwords, and the second has a cold password cache. */
 @Timeout(120)
+@Tag("slow")
 class RehashedUsersTest implements Administration.Node {
     private static final UserFile.Options PRUNE = new UserFile.Options("auto", 0, true, false);
 

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ class RestRequestsTest {
     private final Set<String> succeeded = new HashSet<>();
 
     @Test
+    @Tag("slow")
     void noGeneratedRequestHangsOrCausesAnInternalError(@TempDir Path data) throws Exception {
         Map<String, String> failures = new TreeMap<>();
         try (ManagedNode node = new ManagedNode(

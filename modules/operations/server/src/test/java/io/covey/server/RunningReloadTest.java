@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,6 +53,7 @@ class RunningReloadTest {
     }
 
     @Test
+    @Tag("slow")
     void everyKeyIsAppliedOrKeepsItsValueUntilARestart() throws Exception {
         try (ManagedNode node = new ManagedNode(data)) {
             Map<String, String> started = values(node.effective());
@@ -161,6 +163,8 @@ class RunningReloadTest {
         String header = "PROXY TCP4 192.0.2.1 192.0.2.2 1000 1883\r\n";
         try (ManagedNode node = new ManagedNode(data, with(proxied, "listeners.tcp.proxy-addresses=10.0.0.7"));
                 Socket early = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
+            early.getOutputStream().write(header.getBytes(StandardCharsets.US_ASCII));
+            early.setSoTimeout(30_000); // less than the timeout for CONNECT, which closes any connection
             assertThat(early.getInputStream().read()).isEqualTo(-1);
 
             assertThat(node.reload(with(proxied, "listeners.tcp.proxy-addresses=127.0.0.1")))

@@ -22,9 +22,11 @@ import org.eclipse.paho.client.mqttv3.MqttClient;
 import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
 import org.eclipse.paho.client.mqttv3.MqttException;
 import org.eclipse.paho.client.mqttv3.MqttMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** With the lowest number that docs/reference/configuration.md allows for any key about clients, a node starts, and a client gets its messages one by one. */
+@Tag("slow")
 class LowestSettingsTest {
     private static final Duration LONG = Duration.ofSeconds(20);
     private static final Pattern NUMBER = Pattern.compile(

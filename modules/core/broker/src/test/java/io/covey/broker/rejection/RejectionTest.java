@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * operators see. The table is the resource {@code expectations.txt}.
  */
 @NullMarked
+@Tag("slow")
 class RejectionTest {
     private static final String DELETED = DropReport.Cause.RETAINED_DELETED.reason();
     private static final Set<Obstacle> OF_RETAINED_SIZE = Set.of(

@@ -58,6 +58,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -87,6 +88,7 @@ class BatchCodecTest {
     }
 
     @Test
+    @Tag("slow")
     void groupCommandsAndTheirResultsAreReadAsTheyWereWritten() {
         assertThat(roundTrips(new RandomGroupCommands(new RandomCommands(SEED))))
                 .contains(GroupCommand.class.getPermittedSubclasses())
@@ -95,6 +97,7 @@ class BatchCodecTest {
     }
 
     @Test
+    @Tag("slow")
     void theCommandsOfDeclaredGroupsAreReadAsTheyWereWritten() {
         assertThat(roundTrips(new RandomGroupCommands(new RandomCommands(SEED)).withDeclarations()))
                 .contains(DeclarationCommand.class.getPermittedSubclasses())

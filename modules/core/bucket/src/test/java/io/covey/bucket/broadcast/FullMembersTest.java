@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -65,6 +66,7 @@ class FullMembersTest {
 
     @ParameterizedTest
     @EnumSource(names = {"DROP_NEWEST", "DROP_OLDEST"})
+    @Tag("slow")
     void queuesThatFillAtDifferentTimesKeepWhatThePolicySays(QueueOverflow overflow) {
         IntStream.range(0, 10).forEach(seed -> new GeneratedRun(seed, overflow).check());
     }

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RankedSearchTest {
@@ -147,6 +148,7 @@ class RankedSearchTest {
     }
 
     @Test
+    @Tag("slow")
     void aSearchFindsTheSameWhetherOrNotSessionsAreDormant() {
         Random random = new Random(1);
         TestBucket dormant = new TestBucket();

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * replicas and a snapshot after each batch. {@code -Dcovey.spill.seeds=N} runs more seeds.
  */
 @Tag("sampled")
+@Tag("slow")
 class RecallModelTest {
     private static final int STEPS = 300;
     private static final int DEVICES = 6;

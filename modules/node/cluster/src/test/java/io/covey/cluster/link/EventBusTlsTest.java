@@ -26,12 +26,14 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** With TLS only nodes with a certificate of the cluster's authorities reach the event bus. */
 @Timeout(180)
+@Tag("slow")
 class EventBusTlsTest {
     private static final String PASSWORD = "password";
 

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Sends frames with and without large payloads between real nodes. The two kinds use different codecs. */
 @Timeout(180)
+@Tag("slow")
 class LargeFramesTest {
     private static final Secret SECRET = new Secret("the right secret, long enough for encryption", true, null);
     private static final int[] SIZES = {10, Message.LARGE_PAYLOAD_BYTES, Message.LARGE_PAYLOAD_BYTES - 1, 900_000, 0};

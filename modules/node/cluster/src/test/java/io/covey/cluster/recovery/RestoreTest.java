@@ -27,12 +27,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member never discards a restored backup, or other data that its cluster does not have. */
 @Timeout(180)
+@Tag("slow")
 class RestoreTest {
     @TempDir
     Path disks;

@@ -21,11 +21,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What goes to several partitions of a member in one message: each batch stands for itself. */
 @Timeout(180)
+@Tag("slow")
 class MemberBatchesTest {
     @Test
     void theBatchesOfATurnAreConfirmedEachByItsBackup() {

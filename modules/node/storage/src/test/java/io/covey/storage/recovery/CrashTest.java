@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Lets the process crash after any written byte. Recovery must find all confirmed batches, and no bucket that the node never had. */
 @Tag("sampled")
+@Tag("slow")
 class CrashTest {
     private static final StorageSettings OS = new StorageSettings(Durability.OS, 0, 20_000, 4_096);
     private static final StorageSettings FSYNC = new StorageSettings(Durability.FSYNC, 0, 20_000, 4_096);

@@ -27,6 +27,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -162,6 +163,7 @@ class TraceRoutesTest {
     }
 
     @Test
+    @Tag("slow")
     void aNodeThatIsNotAskedAnyMoreForgetsTheTrace() throws Exception {
         open();
 
