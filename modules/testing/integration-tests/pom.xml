@@ -311,15 +311,13 @@
                 </configuration>
               </execution>
               <execution>
-                <!-- All other classes run alone, and so does a test whose time bounds are asserted. In the gate, one JVM
-                     runs AllFeaturesTest while a second runs the classes that share a cluster. -->
+                <!-- All other classes run alone, and so does a test whose time bounds are asserted. -->
                 <id>alone</id>
                 <goals>
                   <goal>test</goal>
                 </goals>
                 <configuration>
                   <groups>(${test.tags}) &amp; !(${concurrent.tags})</groups>
-                  <forkCount>${alone.forks}</forkCount>
                   <!-- Containers come last, after the module simulation: a nice level does not apply across cgroups. -->
                   <runOrder>reversealphabetical</runOrder>
                   <excludes>
