@@ -303,11 +303,11 @@
             <artifactId>maven-surefire-plugin</artifactId>
             <executions>
               <execution>
-                <!-- Classes that mostly wait run two at a time. -->
+                <!-- Classes that mostly wait run concurrently. -->
                 <id>default-test</id>
                 <configuration>
                   <groups>(${test.tags}) &amp; (${concurrent.tags})</groups>
-                  <forkCount>2</forkCount>
+                  <forkCount>${concurrent.forks}</forkCount>
                 </configuration>
               </execution>
               <execution>
