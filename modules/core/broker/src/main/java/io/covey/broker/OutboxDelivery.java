@@ -178,7 +178,7 @@ final class OutboxDelivery {
     }
 
     private void storeDeadLetter(EntryKey key, DeduplicationId origin, OutboxEffect.StoreDeadLetter store) {
-        long bytesMax = store.isAbandoned() ? limitForBacklog(store) : store.bytesMax();
+        long bytesMax = store.isOfBacklog() ? limitForBacklog(store) : store.bytesMax();
         Command command = new DeclarationCommand.StoreDeadLetter(
                 new OutboxEffect.StoreDeadLetter(store.from(), store.letter(), bytesMax, store.repeatable()), origin);
         lane(lanes.partitionOfClient(store.queue())).submit(command, true, result -> {

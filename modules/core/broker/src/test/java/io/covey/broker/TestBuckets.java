@@ -20,6 +20,7 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.spill.ChunkRouter;
 import io.covey.bucket.spill.SpillPlanner;
@@ -66,6 +67,9 @@ public final class TestBuckets {
     public @Nullable Spill spill;
     /** The chunks that each partition's owner has written. */
     public final List<List<Chunk>> chunks = new ArrayList<>();
+
+    /** If set, collects the drops of all batches. */
+    public @Nullable List<DropReport> drops;
 
     /** Whether results lose the messages of their loans, so that shards see a gap. */
     public boolean losesLoans;
@@ -196,6 +200,9 @@ public final class TestBuckets {
                 format);
         BatchOutcome outcome = owners.get(submission.partition).apply(submission.batch, standing);
         chunks.get(submission.partition).addAll(owner(submission.partition).takeChunks());
+        if (drops != null) {
+            drops.addAll(owner(submission.partition).takeDrops());
+        }
         if (outcome instanceof BatchOutcome.Applied applied
                 && !backups.get(submission.partition).replicate(submission.batch, applied.step())) {
             throw new AssertionError("the backup differs");

@@ -16,7 +16,7 @@ public record DeadLetterQueueId(Owner owner, String name) {
         SOURCES(SessionKind.SINK_QUEUE, "$source/"),
         /** The client id has the group's filter in place of its name. */
         GROUPS(SessionKind.SINK_QUEUE, "$group:"),
-        /** What the last member of an undeclared group has left behind. The name is the group's filter. */
+        /** The backlog of an ended group, and the interrupted jobs of any group. The name is the group's filter. */
         BACKLOGS(SessionKind.SINK_QUEUE, "$backlog:"),
         /** Has only {@link #INVALID_MESSAGES}. */
         INVALID(SessionKind.SINK_QUEUE, "$invalid/"),

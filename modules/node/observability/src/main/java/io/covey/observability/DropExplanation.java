@@ -108,7 +108,10 @@ record DropExplanation(String reason, String limit, long value, String remedy) {
             case CANCELLED -> withoutLimit(reason, "An operator recalled the messages");
             case GROUP_ENDED ->
                 withoutLimit(reason, "Declare the group to keep its messages without members; see `covey groups`");
-            case MEMBER_LOST -> withoutLimit(reason, "Give the members persistent sessions to survive a node failure");
+            case MEMBER_LOST ->
+                withoutLimit(
+                        reason,
+                        "Give the members persistent sessions, or make space for dead letters; see `covey dead-letters`");
             case MEMBER_REJECTED ->
                 withoutLimit(reason, "Declare the group with max-deliveries to keep rejected messages as dead letters");
             case CHANNEL_FULL -> withoutLimit(reason, "Check the CPU and the network of the nodes");

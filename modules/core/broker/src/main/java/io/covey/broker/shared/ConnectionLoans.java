@@ -3,6 +3,7 @@ package io.covey.broker.shared;
 import io.covey.broker.shared.LentMessage.State;
 import io.covey.bucket.command.GroupDeadLetter.Cause;
 import io.covey.bucket.command.LoanTag;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration.Retries;
 import io.covey.connection.delivery.LentDeliveries;
 import io.covey.protocol.QoS;
@@ -224,8 +225,19 @@ final class ConnectionLoans {
                 fail(each, cause, candidates(each, cause));
             }
         }
-        open.stream()
-                .filter(each -> each.retries() == null && each.isSentAt(QoS.EXACTLY_ONCE))
-                .forEach(each -> each.unacknowledged(LentMessage.INTERRUPTED)); // [MQTT-4.8.2-5]
+        for (LentMessage each : open) {
+            if (each.retries() == null && each.isSentAt(QoS.EXACTLY_ONCE)) { // [MQTT-4.8.2-5]
+                if (keepsInterrupted()) {
+                    fail(each, Cause.INTERRUPTED, 1);
+                } else {
+                    each.unacknowledged(LentMessage.INTERRUPTED);
+                }
+            }
+        }
+    }
+
+    /** Returns whether every group makes a dead letter of a QoS 2 message whose delivery is interrupted. */
+    boolean keepsInterrupted() {
+        return shard.hasFormat(FormatVersion.INTERRUPTED_JOBS);
     }
 }

@@ -138,8 +138,8 @@ final class LentMessage implements SharedDeliveryCallback {
     }
 
     @Override
-    public void interrupted() {
-        // ConnectionLoans.close decides.
+    public boolean interrupted() {
+        return feed.consumer.loans.keepsInterrupted(); // ConnectionLoans.close reports the message
     }
 
     @Override

@@ -9,7 +9,7 @@ import io.covey.protocol.QoS;
 
 /**
  * A message that the members of a declared group have failed to process, or that the last member of another group
- * has left behind.
+ * has left behind, or whose delivery to a transient session was interrupted.
  *
  * @param tag see {@link LoanTag}; it includes the last failure
  * @param cause why the last delivery failed
@@ -31,12 +31,19 @@ public record GroupDeadLetter(int tag, Cause cause, String member, Message messa
         NODE_LOST("the member's node failed, and the QoS forbids another delivery"),
         STOPPED("the member disconnected cleanly before it acknowledged the message"),
         /** Requires {@code FormatVersion.DEAD_LETTERS}. */
-        ABANDONED("the last member left the group");
+        ABANDONED("the last member left the group"),
+        /** Requires {@code FormatVersion.INTERRUPTED_JOBS}. */
+        INTERRUPTED("the delivery was interrupted; the member may have the message, so a replay can duplicate it");
 
         private final String description;
 
         Cause(String description) {
             this.description = description;
+        }
+
+        /** Returns whether a letter goes to the queue of backlogs, which needs no declaration. */
+        public boolean isOfBacklog() {
+            return this == ABANDONED || this == INTERRUPTED;
         }
 
         static Cause read(ByteReader in) {
@@ -51,7 +58,7 @@ public record GroupDeadLetter(int tag, Cause cause, String member, Message messa
 
     /** Describes the failure for an operator. */
     public String reason() {
-        return cause == Cause.ABANDONED
+        return cause.isOfBacklog()
                 ? cause.description
                 : "delivery " + LoanTag.failures(tag) + " failed: " + cause.description;
     }

@@ -160,14 +160,14 @@ public sealed interface OutboxEffect {
 
         /** Returns the client id of the dead-letter queue. */
         public String queue() {
-            return isAbandoned()
+            return isOfBacklog()
                     ? GroupDeclaration.backlogQueue(from.name())
                     : GroupDeclaration.deadLetterQueue(from.name());
         }
 
-        /** Returns whether the group has lost its last member. The shard then sets the limit, and the message has no loan. */
-        public boolean isAbandoned() {
-            return letter.cause() == GroupDeadLetter.Cause.ABANDONED;
+        /** Returns whether the letter goes to the queue of backlogs, whose limit the shard sets. */
+        public boolean isOfBacklog() {
+            return letter.cause().isOfBacklog();
         }
 
         @Override

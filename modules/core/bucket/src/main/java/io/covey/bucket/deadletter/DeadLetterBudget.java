@@ -14,7 +14,7 @@ public interface DeadLetterBudget {
         return Long.MAX_VALUE;
     }
 
-    /** Returns whether a message of a group whose last member has left becomes a dead letter, or is dropped. */
+    /** Returns whether an interrupted job, or a message of a group whose last member has left, becomes a dead letter, or is dropped. */
     default boolean keepsBacklog(String filter, long publishedAtMillis) {
         return false;
     }

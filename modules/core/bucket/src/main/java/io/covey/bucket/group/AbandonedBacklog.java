@@ -1,5 +1,7 @@
 package io.covey.bucket.group;
 
+import io.covey.bucket.command.GroupDeadLetter;
+import io.covey.bucket.command.GroupDeadLetter.Cause;
 import io.covey.bucket.queue.QueuedMessage;
 import io.covey.protocol.Message;
 import java.util.List;
@@ -36,9 +38,16 @@ final class AbandonedBacklog {
     void endLoans() {
         for (LoanHolder holder : queue.loans.holders.all()) {
             for (Loan loan : holder.loans) {
-                if (loan.entry != null && loan.state != Loan.State.BEGUN) { // [MQTT-4.8.2-5]
+                if (loan.entry != null) {
                     QueuedMessage sent = queue.waiting().markSent(loan.entry);
-                    context.abandon(queue.name(), Loan.tagOf(sent), sent.held().message());
+                    boolean bound = loan.state == Loan.State.BEGUN; // [MQTT-4.8.2-5]
+                    context.abandon(
+                            queue.name(),
+                            new GroupDeadLetter(
+                                    Loan.tagOf(sent),
+                                    bound ? Cause.INTERRUPTED : Cause.ABANDONED,
+                                    bound ? holder.clientId() : "",
+                                    sent.held().message()));
                     queue.waiting().drop(sent);
                     loan.entry = null;
                 }

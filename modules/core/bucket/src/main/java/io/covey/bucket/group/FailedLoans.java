@@ -8,6 +8,7 @@ import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.group.Loan.State;
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration.Retries;
 import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.bucket.queue.QueuedMessage;
@@ -15,7 +16,7 @@ import io.covey.bucket.replay.ReplayedFormat;
 import java.util.List;
 
 /**
- * Counts the failed deliveries of one queue of a declared group, and requeues each message or makes it a dead letter. A
+ * Counts the failed deliveries of one queue of a group, and requeues each message or makes it a dead letter. A
  * dead letter keeps its loan until it is stored, so the members' windows bound those in the outbox.
  */
 final class FailedLoans {
@@ -56,10 +57,12 @@ final class FailedLoans {
         // No other member may get a message that was rejected [MQTT-4.8.2-6], or sent at QoS 2 [MQTT-4.8.2-5].
         boolean repeatable = loan.state == State.LENT && failure.cause() != Cause.REJECTED;
         Retries retries = queue.retries();
-        if (retries != null
+        if (failure.cause() == Cause.INTERRUPTED) {
+            keepInterrupted(holder, loan);
+        } else if (retries != null
                 && retries.hasDeadLetters()
                 && (!repeatable || (failure.counts() && LoanTag.failures(tag) >= retries.deliveriesMax()))) {
-            store(holder, loan, tag, failure.cause(), retries, repeatable);
+            store(holder, loan, tag, failure.cause(), retries.deadLetterBytesMax(), repeatable);
         } else if (repeatable) {
             QueuedMessage before = loan.entry();
             boolean waits = retries != null
@@ -68,6 +71,8 @@ final class FailedLoans {
             loan.entry = waits ? Loan.entryOf(before.held(), tag, nowMillis) : Loan.entryOf(before.held(), tag);
             queue.waiting().hold(loan.entry());
             queue.waiting().drop(before);
+        } else if (failure.cause() != Cause.REJECTED && keepsInterrupted()) { // the declaration has changed
+            keepInterrupted(holder, loan);
         } else { // the declaration has changed since the member got the message
             String reason = failure.cause() == Cause.REJECTED
                     ? DeliveryOutcome.REJECTED
@@ -82,14 +87,26 @@ final class FailedLoans {
     /** Makes a dead letter of a message that a member on a failed node may have received. Returns false if it cannot. */
     boolean keepLost(LoanHolder holder, Loan loan) {
         Retries retries = queue.retries();
-        if (retries == null || !retries.hasDeadLetters()) {
+        if (retries != null && retries.hasDeadLetters()) {
+            int tag = LoanTag.failed(Loan.tagOf(loan.entry()), false);
+            store(holder, loan, tag, Cause.NODE_LOST, retries.deadLetterBytesMax(), false);
+        } else if (keepsInterrupted()) {
+            keepInterrupted(holder, loan);
+        } else {
             return false;
         }
-        store(holder, loan, LoanTag.failed(Loan.tagOf(loan.entry()), false), Cause.NODE_LOST, retries, false);
         return true;
     }
 
-    private void store(LoanHolder holder, Loan loan, int tag, Cause cause, Retries retries, boolean repeatable) {
+    private boolean keepsInterrupted() {
+        return context.memory().hasFormat(FormatVersion.INTERRUPTED_JOBS);
+    }
+
+    private void keepInterrupted(LoanHolder holder, Loan loan) {
+        store(holder, loan, Loan.tagOf(loan.entry()), Cause.INTERRUPTED, 0, false);
+    }
+
+    private void store(LoanHolder holder, Loan loan, int tag, Cause cause, long bytesMax, boolean repeatable) {
         QueuedMessage entry = loan.entry();
         String member = context.memory().hasFormat(ReplayedFormat.DEAD_LETTER_OWNERS) ? holder.clientId() : "";
         GroupDeadLetter letter =
@@ -97,8 +114,7 @@ final class FailedLoans {
         loan.state = State.TRANSFERRING;
         loan.entry = null;
         loan.transfer = context.outbox()
-                .addBounded(new OutboxEffect.StoreDeadLetter(
-                        queue.name(), letter, retries.deadLetterBytesMax(), repeatable));
+                .addBounded(new OutboxEffect.StoreDeadLetter(queue.name(), letter, bytesMax, repeatable));
         context.transfers().put(loan.transfer, new GroupContext.Transfer(loans, holder, loan));
         queue.waiting().drop(entry);
     }
@@ -111,8 +127,9 @@ final class FailedLoans {
         if (effect.repeatable()) {
             queue.waiting().putLast(queue.waiting().markSent(entry));
         } else {
-            queue.waiting()
-                    .lose(queue.waiting().markSent(entry), DropReport.Cause.DEAD_LETTERS_FULL, effect.bytesMax());
+            DropReport.Cause cause =
+                    effect.isOfBacklog() ? DropReport.Cause.MEMBER_LOST : DropReport.Cause.DEAD_LETTERS_FULL;
+            queue.waiting().lose(queue.waiting().markSent(entry), cause, effect.bytesMax());
         }
         loans.release(holder, loan);
     }

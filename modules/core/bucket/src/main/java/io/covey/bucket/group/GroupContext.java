@@ -47,7 +47,11 @@ record GroupContext(
 
     /** Sends a message of a group without members to its dead letters, and returns the outbox number. */
     long abandon(QueueName from, int tag, Message message) {
-        GroupDeadLetter letter = new GroupDeadLetter(tag, GroupDeadLetter.Cause.ABANDONED, message);
+        return abandon(from, new GroupDeadLetter(tag, GroupDeadLetter.Cause.ABANDONED, message));
+    }
+
+    /** Sends a letter without a loan to the queue of backlogs, and returns the outbox number. */
+    long abandon(QueueName from, GroupDeadLetter letter) {
         return outbox.addBounded(new OutboxEffect.StoreDeadLetter(from, letter, 0, false));
     }
 }

@@ -36,7 +36,7 @@ final class Loan {
     enum State {
         /** The message returns to the queue when the connection ends. */
         LENT,
-        /** The client may have received it at QoS 0, or in a transient session at QoS 2, so it is dropped if the node fails. */
+        /** The client may have received it at QoS 0, or in a transient session at QoS 2, so no other member gets it. */
         BEGUN,
         /** The outbox is moving it into a persistent session, or to the dead letters. */
         TRANSFERRING,

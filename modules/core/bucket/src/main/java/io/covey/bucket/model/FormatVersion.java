@@ -73,6 +73,9 @@ public final class FormatVersion {
     /** A dead letter can hold any MQTT message with its reason, and has a deduplication id. Groups keep their backlogs as such. */
     public static final int DEAD_LETTERS = 15;
 
+    /** Every group keeps a message as a dead letter if its member may have it, and no other member may get it. */
+    public static final int INTERRUPTED_JOBS = 15;
+
     /** A member that subscribes at QoS 0 leaves the backlog of its group to the others. */
     public static final int WITHHELD_BACKLOGS = 15;
 

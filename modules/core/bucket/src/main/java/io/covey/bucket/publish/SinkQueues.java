@@ -151,7 +151,7 @@ public final class SinkQueues {
         if (origins.isDuplicate(origin)) { // [exactly once]
             return EmptyResults.DONE;
         }
-        if (store.effect().isAbandoned() && !admitsBacklog(store.effect(), nowMillis)) {
+        if (store.effect().isOfBacklog() && !admitsBacklog(store.effect(), nowMillis)) {
             origins.record(origin.rejection(), nowMillis);
             return new Result.QuotaExceeded(QuotaReason.QUEUE);
         }

@@ -21,6 +21,7 @@ import io.covey.protocol.packet.PubAck;
 import io.covey.protocol.packet.PubComp;
 import io.covey.protocol.packet.PubRec;
 import io.covey.protocol.packet.PubRel;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -337,11 +338,12 @@ public final class OutboundDeliveries {
         if (tracked != null) {
             tracked.end();
         }
-        List<SharedDeliveryCallback> returned = shared.end();
+        List<SharedDeliveryCallback> returned = new ArrayList<>();
+        int kept = shared.end(returned);
         if (waiting != null) {
             waiting.end();
         }
-        int lost = persistent ? 0 : waiting() + window.unacknowledged() - returned.size();
+        int lost = persistent ? 0 : waiting() + window.unacknowledged() - returned.size() - kept;
         if (lost > 0) {
             effects.reportLoss(new DropReport(parameters.clientId(), DropReport.Cause.SESSION_CLOSED, 0, "", lost));
         }

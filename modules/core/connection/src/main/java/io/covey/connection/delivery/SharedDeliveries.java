@@ -3,7 +3,6 @@ package io.covey.connection.delivery;
 import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.connection.spi.SharedDeliveryCallback;
 import io.covey.protocol.QoS;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,21 +47,22 @@ final class SharedDeliveries {
     }
 
     /**
-     * Returns, on disconnect, the receipts of the messages that other members may receive, in order. Completes all
-     * other receipts.
+     * Completes the receipts of QoS 2 messages on disconnect, and returns how many of them their groups keep.
+     *
+     * @param open receives the receipts of the messages that other members may receive, in order
      */
-    List<SharedDeliveryCallback> end() {
-        List<SharedDeliveryCallback> open = new ArrayList<>();
+    int end(List<SharedDeliveryCallback> open) {
+        int kept = 0;
         if (sent != null) {
             for (SentMessage each : sent.values()) {
                 if (each.qos == QoS.EXACTLY_ONCE) {
-                    each.receipt.interrupted(); // [MQTT-4.8.2-5]
+                    kept += each.receipt.interrupted() ? 1 : 0; // [MQTT-4.8.2-5]
                 } else {
                     open.add(each.receipt);
                 }
             }
             sent = null;
         }
-        return open;
+        return kept;
     }
 }

@@ -21,9 +21,13 @@ public interface SharedDeliveryCallback {
         completed();
     }
 
-    /** Reports that the session ended during a QoS 2 delivery, so that no other member may get it [MQTT-4.8.2-5]. */
-    default void interrupted() {
+    /**
+     * Reports that the session ended during a QoS 2 delivery, so that no other member may get it [MQTT-4.8.2-5]. Returns
+     * whether the group takes it as a dead letter, and reports its loss if it cannot.
+     */
+    default boolean interrupted() {
         completed();
+        return false;
     }
 
     /**

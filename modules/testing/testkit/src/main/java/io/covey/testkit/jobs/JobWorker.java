@@ -5,6 +5,9 @@ import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.ControlPacket;
 import io.covey.protocol.packet.PubAck;
+import io.covey.protocol.packet.PubComp;
+import io.covey.protocol.packet.PubRec;
+import io.covey.protocol.packet.PubRel;
 import io.covey.protocol.packet.Publish;
 import io.covey.protocol.packet.SubAck;
 import io.covey.protocol.packet.Subscribe;
@@ -20,6 +23,7 @@ final class JobWorker extends SimulatedClient {
     private static final long WORK_MICROS_MAX = 20_000;
 
     private final String filter;
+    private final QoS qos;
     private final boolean persistent;
     private final Function<Publish, Outcome> handler;
     private final Style style;
@@ -44,7 +48,12 @@ final class JobWorker extends SimulatedClient {
     }
 
     JobWorker(Environment world, String id, String filter, Function<Publish, Outcome> handler) {
+        this(world, id, filter, QoS.AT_LEAST_ONCE, handler);
+    }
+
+    JobWorker(Environment world, String id, String filter, QoS qos, Function<Publish, Outcome> handler) {
         super(world, id, false);
+        this.qos = qos;
         this.filter = filter;
         this.persistent = events.chance(0.25);
         this.handler = handler;
@@ -61,14 +70,15 @@ final class JobWorker extends SimulatedClient {
         subscribed = false;
         waiting.clear();
         connections++;
-        send(new Subscribe(
-                1, Properties.EMPTY, List.of(new SubscriptionRequest(filter, QoS.AT_LEAST_ONCE, false, false, 0))));
+        send(new Subscribe(1, Properties.EMPTY, List.of(new SubscriptionRequest(filter, qos, false, false, 0))));
     }
 
     @Override
     protected void packet(ControlPacket packet) {
         if (packet instanceof SubAck) {
             subscribed = true;
+        } else if (packet instanceof PubRel release) {
+            send(new PubComp(release.packetId(), ReasonCode.SUCCESS, Properties.EMPTY));
         } else if (packet instanceof Publish job) {
             waiting.add(job);
             if (style == Style.CONCURRENT || waiting.size() == 1) {
@@ -100,10 +110,12 @@ final class JobWorker extends SimulatedClient {
         for (int i = 0; i < batch.size() && !outcomes.contains(Outcome.SKIP); i++) {
             boolean isDone = outcomes.get(i) == Outcome.DONE;
             if (isDone || version.isV5()) {
-                send(new PubAck(
-                        batch.get(i).packetId(),
-                        isDone ? ReasonCode.SUCCESS : ReasonCode.UNSPECIFIED_ERROR,
-                        Properties.EMPTY));
+                Publish job = batch.get(i);
+                ReasonCode reason = isDone ? ReasonCode.SUCCESS : ReasonCode.UNSPECIFIED_ERROR;
+                send(
+                        job.qos() == QoS.EXACTLY_ONCE
+                                ? new PubRec(job.packetId(), reason, Properties.EMPTY)
+                                : new PubAck(job.packetId(), reason, Properties.EMPTY));
             }
         }
         if (style == Style.SEQUENTIAL && !waiting.isEmpty()) {

@@ -11,6 +11,7 @@ import io.covey.bucket.deadletter.DeadLetterBudget;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.QueueOverflow;
+import io.covey.protocol.QoS;
 import io.covey.protocol.packet.Publish;
 import io.covey.testkit.check.History.InvariantViolated;
 import io.covey.testkit.client.SimulatedClient;
@@ -28,8 +29,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An undeclared group whose workers leave jobs unacknowledged, and are redeployed together. Each job that the group has
- * taken must be done or a dead letter, and none may be a dead letter more often than it was published.
+ * An undeclared group whose workers leave jobs unacknowledged at QoS 1 or 2, and are redeployed together. Each job that
+ * it has taken must be done or a dead letter, and none may be a dead letter more often than it was published.
  */
 public final class SimulatedBacklog implements SimulatedFeature, DeadLetterBudget {
     private static final String FILTER = "$share/ad-hoc/$jobs/#";
@@ -49,9 +50,10 @@ public final class SimulatedBacklog implements SimulatedFeature, DeadLetterBudge
     public SimulatedBacklog(SimulatedClient.Environment world, Tampering tampering) {
         this.events = world.events();
         this.tampering = tampering;
-        this.publisher = new JobPublisher(world);
+        QoS qos = tampering == Tampering.NONE && events.chance(0.5) ? QoS.EXACTLY_ONCE : QoS.AT_LEAST_ONCE;
+        this.publisher = new JobPublisher(world, qos);
         for (int i = 0; i < 2; i++) {
-            workers.add(new JobWorker(world, "job-worker" + i, FILTER, this::handle));
+            workers.add(new JobWorker(world, "job-worker" + i, FILTER, qos, this::handle));
         }
     }
 

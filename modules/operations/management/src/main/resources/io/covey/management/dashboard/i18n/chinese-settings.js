@@ -224,7 +224,7 @@ export default {
   'groups.*.dead-letter-bytes': '死信超过此大小后，失败的消息留在组中',
   'mqtt.shared.strategy': '共享订阅选择成员的方式；sticky 和各哈希策略保持消息顺序；参见 docs/guides/integrate/shared-subscriptions.md',
   'mqtt.shared.groups': '单个组的策略，对 $share/NAME/ 写作 NAME=STRATEGY，例如 billing=hash-client-id',
-  'mqtt.shared.abandoned-backlog': '未声明的组的最后一个成员离开时如何处理其消息；dead-letter：保留为死信；drop：丢弃',
+  'mqtt.shared.abandoned-backlog': '未声明的组的最后一个成员离开时如何处理其消息，以及未设置 max-deliveries 的组如何处理投递中断的 QoS 2 任务；dead-letter：保留为死信；drop：丢弃',
   'mqtt.shared.stall-timeout': 'sticky 或哈希组等待不确认任何消息的成员多久，之后其后续消息交给其他成员',
   'mqtt.shared.spread-after': '积压或 0.5 秒内的消息数达到此值时，将组的队列分散到各分区；0：从不分散',
   'mqtt.shared.max-inflight': '一个成员在一个组中未确认的消息数上限；消费者批量确认时请增大',
