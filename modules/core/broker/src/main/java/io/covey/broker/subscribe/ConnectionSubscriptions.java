@@ -341,8 +341,7 @@ public final class ConnectionSubscriptions {
      * @param existed whether the subscription has replaced one with the same filter
      */
     boolean wantsRetained(Message message, Subscription subscription, long since, boolean existed) {
-        if ((newer != null && newer.isOutdated(message))
-                || table.subscription(connection, subscription.filter()) == null) {
+        if (isObsolete(message, subscription)) {
             return false;
         }
         if (existed || mayBeInBacklog(message)) { // [MQTT-3.8.4-4] the client is owed both copies
@@ -352,6 +351,12 @@ public final class ConnectionSubscriptions {
             return true;
         }
         return copies().wants(message, subscription, since);
+    }
+
+    /** Returns whether the client has received a newer value than a retained message, or has unsubscribed. */
+    boolean isObsolete(Message retained, Subscription subscription) {
+        return (newer != null && newer.isOutdated(retained))
+                || table.subscription(connection, subscription.filter()) == null;
     }
 
     /** Returns whether a subscription that has since been removed may have queued this message. */

@@ -27,6 +27,9 @@ final class RetainedProgress {
 
     private static final class Cursor {
         private final Map<Integer, String> lastTopics = new TreeMap<>();
+        /** The value of {@link #lastTopics} before the latest chunk. */
+        private Map<Integer, String> before = Map.of();
+
         private long untilMillis;
         private boolean advanced;
     }
@@ -99,6 +102,9 @@ final class RetainedProgress {
         Cursor cursor = byFilter.get(found.subscription().filter());
         if (cursor != null) {
             String topic = found.message().topic();
+            if (!cursor.advanced) {
+                cursor.before = new TreeMap<>(cursor.lastTopics);
+            }
             cursor.lastTopics.put(lanes.partitionOfTopic(topic), topic);
             cursor.advanced = true;
         }
@@ -114,6 +120,17 @@ final class RetainedProgress {
             }
         });
         return advanced;
+    }
+
+    /** Reverts the latest result of {@link #takeAdvanced}, because the bucket has rejected its chunk. */
+    void revert(List<RetainedCursor> rejected) {
+        for (RetainedCursor each : rejected) {
+            Cursor cursor = byFilter.get(each.filter());
+            if (cursor != null) {
+                cursor.lastTopics.clear();
+                cursor.lastTopics.putAll(cursor.before);
+            }
+        }
     }
 
     /** Removes the cursors from the session, because all messages are queued. Nothing waits for that. */

@@ -114,8 +114,16 @@ final class RetainedSearch {
         }
     }
 
-    /** A retained message and the subscription that it is for. */
-    record FoundMessage(Message message, Subscription subscription) {
+    /**
+     * A retained message and the subscription that it is for.
+     *
+     * @param rejected whether the session's bucket has rejected it, after it had passed deduplication
+     */
+    record FoundMessage(Message message, Subscription subscription, boolean rejected) {
+        FoundMessage(Message message, Subscription subscription) {
+            this(message, subscription, false);
+        }
+
         QoS qos() {
             return message.qos().min(subscription.qos());
         }
@@ -281,6 +289,18 @@ final class RetainedSearch {
 
     void add(FoundMessage message) {
         found.add(message);
+        charge(message);
+    }
+
+    /** Puts the messages of a rejected chunk in front of the others. */
+    void putBack(List<FoundMessage> chunk) {
+        for (FoundMessage each : chunk.reversed()) {
+            found.addFirst(new FoundMessage(each.message, each.subscription, true));
+            charge(each);
+        }
+    }
+
+    private void charge(FoundMessage message) {
         foundBytes += message.message.sizeBytes();
         charged &= found.size() > 1 || connection.session().isOpen();
         if (charged) {

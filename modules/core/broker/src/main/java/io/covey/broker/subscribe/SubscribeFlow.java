@@ -43,6 +43,7 @@ final class SubscribeFlow implements RetainedSearch.Listener {
     private final ShardLimits limits;
     private final RetainedReads retainedReads;
     private final RetainedSearch search;
+    private final RetainedBackOff backOff;
     private final ConnectionSubscriptions owner;
     private final SharedMemberships memberships;
     private final SubscribingClient connection;
@@ -80,6 +81,9 @@ final class SubscribeFlow implements RetainedSearch.Listener {
 
     private boolean enqueuing;
 
+    /** The messages that the session's bucket has neither queued nor rejected yet. */
+    private List<FoundMessage> chunk = List.of();
+
     /** The length of the session's queue in the bucket's last response. */
     private int queued;
 
@@ -109,6 +113,7 @@ final class SubscribeFlow implements RetainedSearch.Listener {
         this.barrier = new RetainedBarrier(owner.loop, pipeline, owner, () -> owner.letOvertake(this));
         this.progress = new RetainedProgress(lanes, connection);
         this.search = new RetainedSearch(limits, retainedReads, systemTopics, connection, progress, this);
+        this.backOff = new RetainedBackOff(owner.loop);
         this.arrivalsBefore = owner.arrivals();
         this.begunMillis = owner.nowMillis();
         this.packetId = packetId;
@@ -298,6 +303,7 @@ final class SubscribeFlow implements RetainedSearch.Listener {
     /** Adds the topics of the retained messages that were read but not yet sent. */
     void addWaitingTopics(Set<String> topics) {
         search.addWaitingTopics(topics);
+        chunk.forEach(each -> topics.add(each.message().topic()));
     }
 
     /** Returns whether a live message with this topic must wait for the retained messages. */
@@ -307,6 +313,7 @@ final class SubscribeFlow implements RetainedSearch.Listener {
 
     void releaseMemory() {
         search.releaseMemory();
+        backOff.cancel();
     }
 
     /** Returns whether this SUBSCRIBE has one of the filters. */
@@ -327,24 +334,44 @@ final class SubscribeFlow implements RetainedSearch.Listener {
      * cannot lose them.
      */
     private void answer() {
-        List<Command.EnqueueRetained.Item> items = connection.persistent() ? takeQueued() : List.of();
-        if (items.isEmpty()) {
+        chunk = connection.persistent() ? takeQueued() : List.of();
+        if (chunk.isEmpty()) {
             deliver(null);
             return;
         }
         enqueuing = true;
+        // unlessOutdated: the queue may hold a newer value that this shard has not seen. [MQTT-3.3.1-8]
+        List<Command.EnqueueRetained.Item> items = chunk.stream()
+                .map(each -> new Command.EnqueueRetained.Item(
+                        each.message(), each.qos(), true, each.subscriptionIds(), true))
+                .toList();
+        List<Result.RetainedCursor> cursors = progress.takeAdvanced();
         connection
                 .session()
                 .lane()
                 .submit(
                         new Command.EnqueueRetained(
-                                connection.clientId(), connection.session().epoch(), items, progress.takeAdvanced()),
+                                connection.clientId(), connection.session().epoch(), items, cursors),
                         true,
-                        this::deliver);
+                        result -> enqueued(result, cursors));
     }
 
-    private List<Command.EnqueueRetained.Item> takeQueued() {
-        List<Command.EnqueueRetained.Item> items = new ArrayList<>();
+    /** SUBACK does not wait for a rejected chunk, because the client may have to consume its backlog to free memory. */
+    private void enqueued(Result result, List<Result.RetainedCursor> cursors) {
+        boolean rejected = result instanceof Result.QuotaExceeded;
+        if (!rejected) {
+            backOff.accepted();
+        } else if (connection.session().isOpen()) {
+            progress.revert(cursors);
+            search.putBack(chunk);
+            backOff.rejected(this::deliverDirectly);
+        }
+        chunk = List.of();
+        deliver(rejected ? null : result);
+    }
+
+    private List<FoundMessage> takeQueued() {
+        List<FoundMessage> items = new ArrayList<>();
         long bytes = 0;
         boolean full = false; // a cursor must not pass a message that has to wait
         for (int i = search.size(); i > 0; i--) {
@@ -357,9 +384,7 @@ final class SubscribeFlow implements RetainedSearch.Listener {
             }
             progress.pass(next);
             if (isWanted(next)) {
-                // unlessOutdated: the queue may hold a newer value that this shard has not seen.
-                items.add(new Command.EnqueueRetained.Item(
-                        next.message(), next.qos(), true, next.subscriptionIds(), true)); // [MQTT-3.3.1-8]
+                items.add(next);
                 enqueuedMessages++;
                 enqueuedBytes += next.message().sizeBytes();
                 bytes += next.message().sizeBytes();
@@ -369,6 +394,9 @@ final class SubscribeFlow implements RetainedSearch.Listener {
     }
 
     private boolean isWanted(FoundMessage found) {
+        if (found.rejected()) {
+            return progress.isOwed(found) && !owner.isObsolete(found.message(), found.subscription());
+        }
         return progress.isOwed(found)
                 && owner.wantsRetained(
                         found.message(),
@@ -383,7 +411,8 @@ final class SubscribeFlow implements RetainedSearch.Listener {
      */
     private boolean fitsQueue(int others, long bytes) {
         NodeSettings.QueueSettings queue = limits.queueLimits().forRetained();
-        return others == 0 || others < queue.messagesMax() / 4 && bytes <= queue.bytesMax() / 4;
+        return others == 0
+                || others < Math.min(backOff.messagesMax(), queue.messagesMax() / 4) && bytes <= queue.bytesMax() / 4;
     }
 
     private void deliver(@Nullable Result enqueued) {
@@ -454,7 +483,7 @@ final class SubscribeFlow implements RetainedSearch.Listener {
         while (search.size() > 0 && connection.session().isOpen()) {
             FoundMessage next = search.first();
             if (connection.persistent() && next.qos() != QoS.AT_MOST_ONCE) {
-                if (queueHasCapacity(queued)) {
+                if (queueHasCapacity(queued) && !backOff.isWaiting()) {
                     answer();
                 }
                 return;

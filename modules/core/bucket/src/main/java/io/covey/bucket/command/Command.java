@@ -807,8 +807,9 @@ public sealed interface Command {
     }
 
     /**
-     * Queues the retained messages for a session's new subscription. Messages that a policy drops, or that exceed the
-     * reserve of sessions, are counted.
+     * Queues the retained messages for a session's new subscription. Messages that a policy drops are counted. If they
+     * exceed the reserve of sessions, a command with cursors changes nothing and returns {@link Result.QuotaExceeded}, and
+     * one without drops them.
      *
      * @param cursors those that the items advance. They change in the same command, so that no item is queued twice
      */

@@ -274,6 +274,11 @@ public final class MessageQueues {
             return EmptyResults.FENCED;
         }
         DeliveryQueue queue = durable.queue();
+        boolean retried = !enqueue.cursors().isEmpty();
+        QuotaReason shortage = retried ? memoryAccount.checkMessageQuota(queueBytes(enqueue.items())) : null;
+        if (shortage != null) {
+            return new Result.QuotaExceeded(shortage);
+        }
         Map<String, Long> newest = newestQueued(enqueue.items(), queue);
         for (Command.EnqueueRetained.Item item : enqueue.items()) {
             Message message = item.message();
@@ -286,7 +291,7 @@ public final class MessageQueues {
                 queue.drops().reportExpired(message);
                 continue;
             }
-            QuotaReason quotaReason = memoryAccount.checkMessageQuota(entry.queueBytes());
+            QuotaReason quotaReason = retried ? null : memoryAccount.checkMessageQuota(entry.queueBytes());
             if (quotaReason != null) {
                 queue.drops().reportQuotaExceeded(message, quotaReason);
             } else if (!queue.dropOldestToFit(entry.queueBytes(), memoryAccount.limits())
@@ -304,6 +309,12 @@ public final class MessageQueues {
         }
         enqueue.cursors().forEach(cursor -> sessions.cursors().advance(enqueue.clientId(), cursor));
         return dispatchWaiting(durable, new ArrayList<>(), nowMillis);
+    }
+
+    private static long queueBytes(List<Command.EnqueueRetained.Item> items) {
+        return items.stream()
+                .mapToLong(item -> QueueEntry.queueBytes(item.message(), item.subscriptionIds().length))
+                .sum();
     }
 
     /**
