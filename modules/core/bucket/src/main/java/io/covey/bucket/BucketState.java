@@ -153,9 +153,9 @@ public final class BucketState {
         probe = new QueueProbe(memoryAccount, index, sessions, groups);
         maintenance = new SessionMaintenance(memoryAccount, sessions, eviction);
         queries = new OperatorQueries(sessions);
-        imports = new Imports(memoryAccount, sessions, connections, retained);
         moves = new QueueMoves(memoryAccount, spillIndex, sessions, outbox, appendOrigins);
         delayed = new DelayedStore(memoryAccount, outbox, appendOrigins, retained::checkDelayed);
+        imports = new Imports(memoryAccount, sessions, connections, retained, delayed);
         sliced = new SlicedSearch(sessions, maintenance, retained, delayed);
         ranked = new RankedSearch(sessions, maintenance, index, groups, retained, sliced);
         recalls = new Recalls(memoryAccount, sessions, delayed, outbox);

@@ -23,9 +23,9 @@ record ImportLimits(SessionSettings settings, long nowMillis) {
         String problem = switch (item) {
             case ImportItem.Session session -> problemOf(session);
             case ImportItem.Queue queue -> problemOfClientId(queue.clientId());
-            case ImportItem.Retained retained ->
-                isReserved(retained.message().topic()) ? "its topic is reserved" : null;
-            case ImportItem.Marker _, ImportItem.Skipped _ -> null;
+            case ImportItem.Retained _, ImportItem.Publish _ ->
+                isReserved(item.entries().getFirst().message().topic()) ? "its topic is reserved" : null;
+            case ImportItem.Skipped _ -> null;
         };
         return problem != null
                 ? problem
@@ -97,7 +97,9 @@ record ImportLimits(SessionSettings settings, long nowMillis) {
             case ImportItem.Queue queue -> new ImportItem.Queue(queue.clientId(), capped(queue));
             case ImportItem.Retained retained ->
                 new ImportItem.Retained(capped(retained).getFirst().message());
-            case ImportItem.Marker _, ImportItem.Skipped _ -> item;
+            case ImportItem.Publish publish ->
+                new ImportItem.Publish(capped(publish).getFirst().message());
+            case ImportItem.Skipped _ -> item;
         };
     }
 

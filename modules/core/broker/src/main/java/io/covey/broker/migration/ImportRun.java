@@ -96,7 +96,8 @@ public final class ImportRun {
             case ImportItem.Queue queue -> lanes.partitionOfClient(queue.clientId());
             case ImportItem.Retained retained ->
                 lanes.partitionOfTopic(retained.message().topic());
-            case ImportItem.Marker _, ImportItem.Skipped _ -> 0;
+            case ImportItem.Publish _ -> lanes.partitionOfClient(ImportItem.Publish.PUBLISHER);
+            case ImportItem.Skipped _ -> 0;
         };
     }
 
@@ -138,6 +139,7 @@ public final class ImportRun {
             case QUEUE -> "its queue exceeds mqtt.queue.messages or mqtt.queue.bytes";
             case BUCKET -> "its partition has reached mqtt.bucket.bytes";
             case RETAINED_MESSAGES, RETAINED_BYTES -> "a limit of retained messages is reached";
+            case DELAYED_MESSAGES -> "a limit of delayed messages is reached";
             default -> "its node has reached mqtt.memory-limit or storage.max-size";
         };
     }

@@ -2,14 +2,17 @@ package io.covey.bucket.migration;
 
 import io.covey.bucket.chunk.SpilledEntry;
 import io.covey.bucket.command.Command;
+import io.covey.bucket.command.DelayedCommand;
 import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.MaintenanceCommand.ImportStep;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.Result.Imported;
 import io.covey.bucket.command.Result.Imported.Status;
+import io.covey.bucket.delayed.DelayedStore;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.migration.ImportProgress.State;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.DelayedMessage;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.migration.ImportItem;
 import io.covey.bucket.queue.MovedEntries;
@@ -22,6 +25,7 @@ import io.covey.bucket.session.SessionTable;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
+import io.covey.protocol.Message;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
@@ -45,13 +49,16 @@ public final class Imports {
     private final SessionTable sessions;
     private final SessionCommands sessionCommands;
     private final RetainedStore retained;
+    private final DelayedStore delayed;
     private final SequencedMap<UUID, ImportProgress> progress = new LinkedHashMap<>();
 
     public Imports(
             MemoryAccount memoryAccount,
             SessionTable sessions,
             SessionCommands sessionCommands,
-            RetainedStore retained) {
+            RetainedStore retained,
+            DelayedStore delayed) {
+        this.delayed = delayed;
         this.memoryAccount = memoryAccount;
         this.sessions = sessions;
         this.sessionCommands = sessionCommands;
@@ -98,7 +105,7 @@ public final class Imports {
             case ImportItem.Queue _ -> state == State.NEW ? Status.EXISTS : Status.SKIPPED;
             // The deletion of the newer value also applies to this one.
             case ImportItem.Retained _ -> state == State.SUPERSEDED ? Status.SKIPPED : Status.IMPORTED;
-            case ImportItem.Marker _ -> Status.IMPORTED;
+            case ImportItem.Publish _ -> Status.IMPORTED;
             case ImportItem.Skipped _ -> Status.SKIPPED;
         };
     }
@@ -156,8 +163,16 @@ public final class Imports {
                         value.message(), null, false, Command.StoreRetained.OnRejection.KEEP_OLD);
                 yield ((Result.RetainedStored) retained.retain(store, nowMillis)).refused();
             }
-            case ImportItem.Marker _, ImportItem.Skipped _ -> null;
+            case ImportItem.Publish publish -> schedule(publish.message(), nowMillis);
+            case ImportItem.Skipped _ -> null;
         };
+    }
+
+    private @Nullable QuotaReason schedule(Message message, long nowMillis) {
+        DelayedMessage due = new DelayedMessage(ImportItem.Publish.PUBLISHER, "", "", message);
+        Result result = delayed.store(new DelayedCommand.Store(due, 0, Integer.MAX_VALUE, null), nowMillis);
+        delayed.requestRelease();
+        return result instanceof Result.QuotaExceeded rejected ? rejected.quotaReason() : null;
     }
 
     private @Nullable QuotaReason create(ImportItem.Session session, long nowMillis) {

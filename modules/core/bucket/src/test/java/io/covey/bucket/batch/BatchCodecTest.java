@@ -44,6 +44,7 @@ import io.covey.bucket.tenant.DeferralPath;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Message;
+import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
 import io.covey.routing.RoutePage;
 import io.covey.routing.ShardAddress;
@@ -181,7 +182,13 @@ class BatchCodecTest {
                             i, new RecallSelector("i", "a/#", "", i), new SessionSelection("c*", true, -1), true, false)
                     : command;
             command = i == BATCHES - 17
-                    ? new MaintenanceCommand.ImportStep(new UUID(1, 2), 0, 1, false, new ImportItem.Marker())
+                    ? new MaintenanceCommand.ImportStep(
+                            new UUID(1, 2),
+                            0,
+                            1,
+                            false,
+                            new ImportItem.Publish(new Message(
+                                    "t", new byte[1], QoS.EXACTLY_ONCE, false, Properties.EMPTY, 1, Message.NEVER)))
                     : command;
             if (i % 7 == 0 && command instanceof Command.Append plain) {
                 command = i % 2 == 0

@@ -103,7 +103,9 @@ final class CommandSamples extends Samples<Command> {
                 "retained",
                 new MaintenanceCommand.ImportStep(new UUID(1, 2), 301, 302, false, new ImportItem.Retained(imported)));
         add("skipped", new MaintenanceCommand.ImportStep(new UUID(1, 2), 301, 302, false, new ImportItem.Skipped()));
-        add("marker", new MaintenanceCommand.ImportStep(new UUID(1, 2), 301, 302, true, new ImportItem.Marker()));
+        add(
+                "publish",
+                new MaintenanceCommand.ImportStep(new UUID(1, 2), 301, 302, true, new ImportItem.Publish(imported)));
         add(new Command.CloseSession("c", 301, -1, true, 302));
         add("reason", new Command.CloseSession("c", 301, 302, false, -1, "r"));
         add(new Command.CompleteTakeover("c", 301));

@@ -8,6 +8,8 @@ import io.covey.bucket.chunk.ChunkFormat;
 import io.covey.bucket.chunk.SpilledEntry;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand.ImportStep;
+import io.covey.bucket.command.OutboxEffect;
+import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.Result.Imported.Status;
 import io.covey.bucket.model.migration.ImportItem;
@@ -168,9 +170,39 @@ class ImportsTest {
         IntStream.rangeClosed(1, count).forEach(number -> send(number, new ImportItem.Skipped()));
         bucket.restart();
 
-        assertThat(IntStream.rangeClosed(1, count).mapToObj(number -> send(number, new ImportItem.Marker())))
+        assertThat(IntStream.rangeClosed(1, count).mapToObj(number -> send(number, publish("m"))))
                 .filteredOn(status -> status != Status.IMPORTED)
                 .containsExactly(Status.UNKNOWN, Status.UNKNOWN);
+    }
+
+    private ImportItem publish(String text) {
+        return new ImportItem.Publish(bucket.message("t", text, QoS.EXACTLY_ONCE));
+    }
+
+    @Test
+    void aPublishIsRecordedWithItsMessageSoThatNoLaterRunRepeatsIt() { // [exactly once]
+        bucket.room = MemoryPressure.NOTHING;
+        assertThat(bucket.answer(new ImportStep(ID, 0, 1, false, publish("first"))))
+                .isInstanceOf(Result.QuotaExceeded.class);
+        bucket.room = MemoryPressure.ALL;
+        assertThat(send(1, publish("first"))).isEqualTo(Status.IMPORTED);
+        assertThat(send(2, publish("second"))).isEqualTo(Status.IMPORTED);
+        bucket.restart();
+        bucket.advanceSeconds(86_400);
+
+        List<String> published = new ArrayList<>();
+        for (int run = 0; run < 4; run++) {
+            assertThat(send(1, publish("first"))).isEqualTo(Status.EARLIER);
+            assertThat(send(2, publish("second"))).isEqualTo(Status.EARLIER);
+            for (OutboxEntry entry : bucket.tick()) {
+                published.add(TestBucket.text(
+                        ((OutboxEffect.PublishDelayed) entry.effect()).delayed().message()));
+                bucket.run(new Command.FinishOutbox(new long[] {entry.number()}));
+            }
+            bucket.advanceSeconds(86_400);
+        }
+
+        assertThat(published).containsExactly("first", "second");
     }
 
     @Test

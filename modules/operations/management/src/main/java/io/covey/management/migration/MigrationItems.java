@@ -11,21 +11,15 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.model.migration.ImportItem;
 import io.covey.management.http.ApiException;
 import io.covey.protocol.Message;
-import io.covey.protocol.Properties;
-import io.covey.protocol.Property;
 import io.covey.protocol.ProtocolViolation;
 import io.covey.protocol.QoS;
-import io.covey.protocol.UserProperty;
 import io.covey.protocol.Utf8;
 import io.covey.protocol.codec.UntrustedProperties;
-import io.covey.protocol.packet.Publish;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.Subscription;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
-import java.util.UUID;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -38,31 +32,13 @@ record MigrationItems(long nowMillis, UnaryOperator<String> owners) {
             case "session" -> session(item);
             case "queue" -> new ImportItem.Queue(clientId(item), entries(item));
             case "retained" -> new ImportItem.Retained(message(only(item), true));
-            default -> new ImportItem.Marker();
+            default -> publish(only(item));
         };
     }
 
-    /** Returns the message of an item of the kind publish, with a message id by which a retry is recognized. */
-    Publish publish(MigrationItem item, UUID importId) {
-        MigratedMessage given = only(item);
-        Message message = message(given, given.retain());
-        List<Properties.Entry> properties = new ArrayList<>(message.properties().entries());
-        if (given.expirySeconds() != null) {
-            properties.add(new Properties.Entry(Property.MESSAGE_EXPIRY_INTERVAL, given.expirySeconds()));
-        }
-        if (Message.idOf(message.properties()) == null) {
-            properties.add(new Properties.Entry(
-                    Property.USER_PROPERTY, new UserProperty(Message.ID_PROPERTY, importId + "-" + item.number())));
-        }
+    private ImportItem publish(MigratedMessage given) {
         require(given.qos() > 0, "a message to publish needs qos 1 or 2");
-        return new Publish(
-                false,
-                message.qos(),
-                message.retain(),
-                message.topic(),
-                0,
-                Properties.of(properties),
-                message.payload());
+        return new ImportItem.Publish(message(given, given.retain()));
     }
 
     private static void require(boolean condition, String otherwise) {

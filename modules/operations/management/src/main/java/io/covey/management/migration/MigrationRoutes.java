@@ -8,18 +8,13 @@ import io.covey.api.migration.MigrationApi.MigrationRequest;
 import io.covey.broker.Node;
 import io.covey.broker.migration.ImportBatch;
 import io.covey.broker.migration.ImportBatch.Outcome;
-import io.covey.broker.migration.ImportBatch.Status;
 import io.covey.bucket.model.FormatVersion;
-import io.covey.bucket.model.migration.ImportItem;
 import io.covey.management.audit.AuditLog;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
 import io.covey.management.http.Routes;
-import io.covey.management.messages.OperatorPublisher;
 import io.covey.management.query.RunningBroker;
-import io.covey.protocol.ReasonCode;
-import io.covey.protocol.packet.Publish;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -31,7 +26,6 @@ import java.util.Locale;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /** The route {@code /api/v1/migration}. Confined to the management event loop. */
 public final class MigrationRoutes implements Routes {
@@ -68,13 +62,12 @@ public final class MigrationRoutes implements Routes {
                         .map(item -> new ImportBatch.Numbered(item.number(), converter.convert(item)))
                         .toList(),
                 request.dryRun());
-        Publish message = isPublish(items.getFirst()) ? converter.publish(items.getFirst(), batch.importId()) : null;
         AuditLog.setWhat(
                 reply.context(),
                 (request.dryRun() ? "checks" : "imports") + " the items "
                         + items.getFirst().number() + " to " + items.getLast().number() + " of the migration "
                         + batch.importId());
-        (message == null || request.dryRun() ? run(node, batch) : publishOnce(node, batch, message))
+        run(node, batch)
                 .map(outcomes -> new Migrated(
                         outcomes.stream().map(MigrationRoutes::view).toList()))
                 .onComplete(reply::send, reply::fail);
@@ -92,6 +85,7 @@ public final class MigrationRoutes implements Routes {
                 .anyMatch(i -> items.get(i).number() <= items.get(i - 1).number())) {
             throw new ApiException("the numbers of the items must increase");
         }
+        // It must follow the routes of the sessions before it.
         if (items.size() > 1 && items.stream().anyMatch(MigrationRoutes::isPublish)) {
             throw new ApiException("an item of the kind publish must be the only one of its request");
         }
@@ -102,53 +96,6 @@ public final class MigrationRoutes implements Routes {
         Promise<List<Outcome>> done = Promise.promise();
         node.importItems(batch, outcomes -> own.runOnContext(back -> done.complete(outcomes)));
         return done.future();
-    }
-
-    /** Publishes a message unless its marker is stored, and then stores that. Its message id covers a failure in between. */
-    private Future<List<Outcome>> publishOnce(Node node, ImportBatch marker, Publish message) {
-        return run(node, new ImportBatch(marker.importId(), marker.items(), true))
-                .compose(known -> {
-                    if (known.getFirst().status() != Status.IMPORTED) {
-                        return Future.succeededFuture(known);
-                    }
-                    Context own = vertx.getOrCreateContext();
-                    Promise<OperatorPublisher.Outcome> published = Promise.promise();
-                    OperatorPublisher.begin(
-                            node,
-                            broker.operatorLoop(),
-                            List.of(message),
-                            outcome -> own.runOnContext(back -> published.complete(outcome)));
-                    return published.future().compose(outcome -> {
-                        Outcome failure = failureOf(outcome);
-                        return failure == null ? run(node, marker) : recordFailure(node, marker, failure);
-                    });
-                });
-    }
-
-    /** Records a rejected publish, which the markers of later ones would otherwise pass off as published. */
-    private Future<List<Outcome>> recordFailure(Node node, ImportBatch marker, Outcome failure) {
-        if (failure.status() == Status.RETRY) {
-            return Future.succeededFuture(List.of(failure));
-        }
-        ImportBatch.Numbered skipped =
-                new ImportBatch.Numbered(marker.items().getFirst().number(), new ImportItem.Skipped());
-        return run(node, new ImportBatch(marker.importId(), List.of(skipped), false))
-                .map(recorded -> recorded.getFirst().status() == Status.INVALID ? List.of(failure) : recorded);
-    }
-
-    private static @Nullable Outcome failureOf(OperatorPublisher.Outcome outcome) {
-        OperatorPublisher.Result result = outcome.results().get(0);
-        if (result == null) {
-            return new Outcome(Status.RETRY, outcome.failure());
-        }
-        Status status = result.reason() == ReasonCode.QUOTA_EXCEEDED ? Status.RETRY : Status.INVALID;
-        return result.reason().isError()
-                ? new Outcome(
-                        status,
-                        ("it was rejected with " + result.reason().name().toLowerCase(Locale.ROOT) + " "
-                                        + result.detail())
-                                .strip())
-                : null;
     }
 
     private static MigrationOutcome view(Outcome outcome) {

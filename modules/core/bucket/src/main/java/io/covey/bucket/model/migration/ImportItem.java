@@ -44,11 +44,17 @@ public sealed interface ImportItem {
         }
     }
 
-    /** Records only that the sender has done something, so that a later run does not repeat it. */
-    record Marker() implements ImportItem {
+    /**
+     * A message for the current subscribers. It is stored as a delayed message that is due, in the step that records the
+     * item, so that no interruption can lose or duplicate it [exactly once].
+     */
+    record Publish(Message message) implements ImportItem {
+        /** The client id of the delayed messages. Its partition stores them, and publishes them in order. */
+        public static final String PUBLISHER = "$import";
+
         @Override
         public List<SpilledEntry> entries() {
-            return List.of();
+            return List.of(new SpilledEntry(message, 0, new int[0], 0));
         }
     }
 
@@ -74,7 +80,7 @@ public sealed interface ImportItem {
             }
             case Queue queue -> writeEntries(queue, out.u8(2).string(queue.clientId));
             case Retained retained -> retained.message.write(out.u8(3));
-            case Marker _ -> out.u8(4);
+            case Publish publish -> publish.message.write(out.u8(4));
             case Skipped _ -> out.u8(5);
         }
     }
@@ -98,7 +104,7 @@ public sealed interface ImportItem {
                         ListCodec.read(in, SpilledEntry::read));
             case 2 -> new Queue(in.string(), ListCodec.read(in, SpilledEntry::read));
             case 3 -> new Retained(Message.read(in));
-            case 4 -> new Marker();
+            case 4 -> new Publish(Message.read(in));
             case 5 -> new Skipped();
             default -> throw new UnknownFormatException("an imported item", tag, 5);
         };
