@@ -10,10 +10,13 @@ import io.covey.it.BesideOthers;
 import io.covey.it.Mqtt;
 import io.covey.it.NodeProcess;
 import io.covey.it.SharedNode;
+import io.covey.it.Waiting;
 import io.covey.it.Wire;
 import io.covey.testkit.LoopbackPorts;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -105,17 +108,37 @@ class GroupRewindsTest {
                 }
                 assertThat(node.get("/api/v1/nodes")).doesNotContain("blockingQueues");
 
-                int kept = new JsonObject(node.post(GROUP + "/rewind?from=1h"))
-                        .getJsonObject("effect")
-                        .getJsonObject("counts")
-                        .getInteger("messages");
-                assertThat(kept).isBetween(100, published / 2);
-                for (int i = published - kept; i < published; i++) {
-                    assertThat(work(worker, 1).get(0).strip()).isEqualTo("" + i);
+                // The node trims in the background, so the history may still shrink after a count.
+                int counted = rewind(node, "");
+                assertThat(counted).isBetween(100, published / 2);
+                List<Integer> received = new ArrayList<>();
+                while (!received.contains(published - 1)) {
+                    received.add(Integer.parseInt(work(worker, 1).getFirst().strip()));
                 }
+                Waiting.untilDone(
+                        "the rewind is complete",
+                        () -> assertThat(node.get(GROUP))
+                                .contains("\"state\" : \"complete\"", "\"sent\" : " + received.size() + ","));
+                int kept = rewind(node, "&dryRun=true");
+                assertThat(kept).isBetween(100, counted);
+                assertThat(received)
+                        .isSorted()
+                        .doesNotHaveDuplicates()
+                        .allMatch(each -> each >= published - counted)
+                        .containsAll(IntStream.range(published - kept, published)
+                                .boxed()
+                                .toList());
             }
         } finally {
             node.kill();
         }
+    }
+
+    /** Requests a rewind of the whole history, and returns its count of messages. */
+    private static int rewind(NodeProcess node, String parameters) throws Exception {
+        return new JsonObject(node.post(GROUP + "/rewind?from=1h" + parameters))
+                .getJsonObject("effect")
+                .getJsonObject("counts")
+                .getInteger("messages");
     }
 }
