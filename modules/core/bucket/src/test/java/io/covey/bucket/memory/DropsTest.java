@@ -261,7 +261,7 @@ class DropsTest {
     }
 
     @Test
-    void aBegunLeaseOfAMemberWhoseNodeFailsIsReported() {
+    void aBegunLeaseOfAMemberWhoseNodeFailsIsReportedIfItCannotBeKept() {
         offlineMember();
         bucket.sender = SHARD_B;
         TestMember member = TestMember.join(bucket, GROUP, "t", 2);
@@ -273,6 +273,8 @@ class DropsTest {
 
         bucket.run(new Command.NodeDeparted(TestBucket.NODE_B));
 
+        assertDrops();
+        bucket.run(new SharedCommand.DeclineTransfer(bucket.tick().get(0).number(), false, -1));
         assertDrops(new DropReport(GROUP, Cause.MEMBER_LOST, 0, "a", 1));
         assertThat(bucket.owner.statistics().queues().messages()).isEqualTo(1);
     }
