@@ -11,16 +11,19 @@ is_fresh() {
     -newer "$module/target/harness-lib" -print -quit)" ]
 }
 
+build_harness() {
+  ! is_fresh || return 0
+  echo "${0##*/}: building" >&2
+  (cd "$root" && mvn -q -B -DskipTests -Dspotless.check.skip=true -pl modules/testing/integration-tests -am package) >&2 \
+    || return 2
+  touch "$module/target/harness-lib"
+}
+
 # usage: run_harness CLASS [ARGUMENT...], with a class name relative to io.covey.it
 run_harness() {
   local main=$1 name=${0##*/} status=0 work
   shift
-  if ! is_fresh; then
-    echo "$name: building" >&2
-    (cd "$root" && mvn -q -B -DskipTests -Dspotless.check.skip=true -pl modules/testing/integration-tests -am package) >&2 \
-      || return 2
-    touch "$module/target/harness-lib"
-  fi
+  build_harness || return 2
   # The nodes run from a copy, so that a concurrent build cannot replace their jars.
   work=$(mktemp -d "${TMPDIR:-/tmp}/covey-$name.XXXXXX")
   cp -r "$root/modules/operations/cli/target/dist" "$work/dist"

@@ -243,18 +243,43 @@ COMMAND
   await_rollout
 }
 
-step_upgrade() {
+install_previous() { # further arguments of helm install
   start_over
   helm install mqtt "$from" --namespace "$namespace" --create-namespace \
-    --set image.repository="$REPOSITORY",image.tag="${from_tag:-$TAG}" "${values[@]}" >&2
+    --set image.repository="$REPOSITORY",image.tag="${from_tag:-$TAG}" "$@" "${values[@]}" >&2
   await_rollout
   released=yes
   start_load
-  local before
+}
+
+format_version() { in_node sed -n '1s/.* //p' /data/node/covey.node; }
+has_format_above() { (($(format_version) > $1)); }
+
+step_upgrade() { # with the format version held, back, and without the hold
+  install_previous
+  local before version
   before=$(encryption)
+  version=$(format_version)
+  kubectl -n "$namespace" exec load -- tar -c -C /opt covey | kubectl -n "$namespace" exec -i mqtt-covey-0 -c covey -- tar -x -C /tmp
+  in_node /tmp/covey/bin/covey check --running --config /etc/covey/covey.yaml | grep '^# Upgrading' >&2
+  upgrade --set image.tag="$TAG",formatVersion="$version"
+  await_rollout
+  [ "$(format_version)" = "$version" ] || fail "the upgrade did not hold format version $version"
+  step_rollback
   upgrade --set image.tag="$TAG"
   await_rollout
   expect_encryption "${before/disabled/permissive}"
+  [ -z "$from_tag" ] || eventually 60 has_format_above "$version"
+}
+
+step_introduce() { # the upgrade gives a cluster secret to a release without one
+  install_previous --set clusterSecret.enabled=false
+  upgrade --set image.tag="$TAG",clusterSecret.enabled=true
+  await_rollout
+  upgrade
+  await_rollout
+  in_node sh -c '[ "$COVEY_CLUSTER__SECRET_REQUIRED" = true ]' || fail "the second upgrade does not require the secret"
+  expect_encryption permissive
 }
 
 render() { # CHART TAG: with the values of a release that knows nothing of cluster secrets

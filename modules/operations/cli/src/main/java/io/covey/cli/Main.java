@@ -28,9 +28,11 @@ import io.covey.cli.operator.SourcesCommand;
 import io.covey.cli.operator.StatusCommands;
 import io.covey.cli.operator.TenantsCommand;
 import io.covey.cli.operator.TokensCommand;
+import io.covey.cli.operator.UpgradeAdvice;
 import io.covey.cli.operator.UsersCommand;
 import io.covey.cli.operator.ValidationsCommand;
 import io.covey.cli.report.BugReportCommand;
+import io.covey.cli.rest.ManagementAddress;
 import io.covey.cli.rest.ManagementClient;
 import io.covey.cli.storage.StorageCommands;
 import io.covey.cli.terminal.ConfigurationOptions;
@@ -41,7 +43,6 @@ import io.covey.config.ConfigurationLoader;
 import io.covey.config.Spelling;
 import io.covey.observability.BuildInfo;
 import io.covey.server.ServerProcess;
-import io.covey.server.UpgradeNotes;
 import io.covey.storage.StorageException;
 import io.covey.wire.AddressMissingException;
 import io.covey.wire.ListenerFailure;
@@ -49,6 +50,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ForkJoinPool;
@@ -293,12 +295,18 @@ public final class Main {
 
     /** Implements {@code covey check}. */
     @Command(name = "check", description = "Validates the configuration and prints the effective values.")
-    static final class CheckCommand implements Runnable {
+    static final class CheckCommand implements Callable<Integer> {
         @CommandLine.Spec
         CommandLine.Model.@Nullable CommandSpec spec;
 
         @CommandLine.Mixin
-        ConfigurationOptions options = new ConfigurationOptions();
+        ManagementAddress node = new ManagementAddress();
+
+        @CommandLine.Option(
+                names = "--running",
+                description = "before an upgrade: also check the overrides, users, roles, tokens and disk usage of the"
+                        + " running node; needs the operate role")
+        boolean running;
 
         @CommandLine.Option(
                 names = "--start-plugins",
@@ -321,7 +329,10 @@ public final class Main {
         Path upgrade;
 
         @Override
-        public void run() {
+        public Integer call() throws InterruptedException {
+            if (node.hasExplicitOptions() && !running) {
+                throw new ConfigurationException("--management, --credentials and --ca-file need --running");
+            }
             if (fileOnly) {
                 checkFile();
             } else {
@@ -330,13 +341,15 @@ public final class Main {
             if (upgrade != null) {
                 UpgradeCheck.run(upgrade, warning -> Terminal.err(spec).println("covey: " + warning));
             }
+            return CommandLine.ExitCode.OK;
         }
 
         private void checkFile() {
+            ConfigurationOptions options = node.configurationOptions();
             Path file = options.source().path();
-            if (file == null || startPlugins || !options.assignments.isEmpty()) {
+            if (file == null || startPlugins || running || !options.assignments.isEmpty()) {
                 throw new ConfigurationException(
-                        "--file-only needs a configuration file, and excludes --set and --start-plugins");
+                        "--file-only needs a configuration file, and excludes --set, --running and --start-plugins");
             }
             ConfigurationLoader.checkEntries(file)
                     .forEach(warning -> Terminal.err(spec).println("covey: " + warning));
@@ -346,14 +359,19 @@ public final class Main {
             Terminal.out(spec).flush();
         }
 
-        private void checkAll() {
+        private void checkAll() throws InterruptedException {
+            ConfigurationOptions options = node.configurationOptions();
             Configuration configuration = options.load();
             List<String> warnings = ServerProcess.check(configuration, startPlugins);
             configuration.warnings().forEach(warning -> Terminal.err(spec).println("covey: " + warning));
             warnings.forEach(warning -> Terminal.err(spec).println("covey: " + warning));
             Terminal.out(spec).println("# " + options.source().description());
             Terminal.out(spec).print(configuration.describe());
-            UpgradeNotes.of(configuration).forEach(note -> Terminal.out(spec).println("# " + note));
+            Terminal.out(spec).flush();
+            List<String> notes = running
+                    ? UpgradeAdvice.ofRunningNode(configuration, node.client(UpgradeAdvice.TIMEOUT))
+                    : UpgradeAdvice.ofConfiguration(configuration);
+            notes.forEach(note -> Terminal.out(spec).println("# " + note));
             Terminal.out(spec).flush();
         }
     }

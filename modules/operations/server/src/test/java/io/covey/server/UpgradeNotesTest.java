@@ -11,7 +11,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class UpgradeNotesTest {
     private static List<String> notes(String settings) {
-        return UpgradeNotes.of(ConfigurationLoader.load(null, Map.of(), List.of(settings.split(" & "))));
+        return notes(settings, UpgradeNotes.Stored.NOTHING);
+    }
+
+    private static List<String> notes(String settings, UpgradeNotes.Stored stored) {
+        return UpgradeNotes.of(ConfigurationLoader.load(null, Map.of(), List.of(settings.split(" & "))), stored);
     }
 
     @Test
@@ -19,11 +23,27 @@ class UpgradeNotesTest {
         assertThat(notes("node.name=a")).isEmpty();
     }
 
+    @Test
+    void storedUsersAndTokensNeedTheStepsOfANodeWithAuthentication() {
+        assertThat(notes("node.name=a", new UpgradeNotes.Stored(true, false)))
+                .anyMatch(note -> note.contains("access.allow-without-rules=true"))
+                .anyMatch(note -> note.contains("auth.bind-sessions now"))
+                .anyMatch(note -> note.contains("management.trust-local now"));
+        assertThat(notes("node.name=a", new UpgradeNotes.Stored(false, true)))
+                .singleElement()
+                .asString()
+                .contains("management.trust-local now");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
 storage.sync-interval=10s | storage.durability=os | storage.durability now
 storage.max-size=1GiB | mqtt.memory-overflow=drop-longest-absent | mqtt.memory-overflow now
 mqtt.queue.bytes=1MiB | mqtt.queue.overflow=drop-newest | mqtt.queue.overflow now
+storage.durability=memory | mqtt.memory-overflow=refuse | mqtt.memory-overflow now
+groups.g.filter=a & groups.g.max-messages=9 | groups.g.overflow=drop-newest | mqtt.queue.overflow now
+bridges.b.topics=a out 1 & bridges.b.queue-bytes=1MiB | mqtt.queue.overflow=drop-newest | mqtt.queue.overflow now
+mqtt.connect-timeout=5s & listeners.w.type=websocket & listeners.w.port=8080 | mqtt.connect-timeout=30s | handshakes
 cluster.backup-count=2 | cluster.backup-count=3 | two of three replicas
 access.rules=allow all | access.denied-delivery=drop | keep the queued messages
 validations.v.topics=a | validations.v.mqtt3-action=drop | invalid MQTT 3 messages

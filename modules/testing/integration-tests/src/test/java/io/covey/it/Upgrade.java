@@ -21,8 +21,10 @@ import picocli.CommandLine.Option;
 /** Makes a cluster of one build under load into one of another build, and back, with the clients and the judgement of the tests. */
 @Command(
         name = "scripts/upgrade-test",
-        customSynopsis =
-                "scripts/upgrade-test FROM [TO] [--at-once] [--no-rollback] [--no-fleet] [--seed SEED] [--set key=value]...",
+        customSynopsis = {
+            "scripts/upgrade-test FROM [TO] [--at-once] [--no-rollback] [--no-fleet] [--steps] [--seed SEED] [--set key=value]...",
+            "       scripts/upgrade-test --compose FROM    (the cluster of docker-compose.yml; needs Docker)"
+        },
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description =
@@ -49,6 +51,12 @@ final class Upgrade implements Callable<Integer> {
             description = "omit the offline fleet, whose tenant and declared groups need Covey 0.3")
     private boolean noFleet;
 
+    @Option(
+            names = "--steps",
+            description = "start without a secret, with users without roles and with a disk that evicts, and take the"
+                    + " upgrade steps from 0.5, including the second rolling restart")
+    private boolean withSteps;
+
     @Option(names = "--seed", paramLabel = "SEED", description = "of an earlier run: which clients move when")
     private long seed = System.nanoTime() % 1_000_000;
 
@@ -74,6 +82,8 @@ final class Upgrade implements Callable<Integer> {
 
     private int rounds;
     private @Nullable UpgradeGroups groups;
+    private @Nullable UpgradeSteps steps;
+    private boolean isSecondRestart;
     private Build current = Build.FROM;
 
     /** The value of {@code cluster.format-version} for the nodes of {@link Build#TO}. */
@@ -114,6 +124,10 @@ final class Upgrade implements Callable<Integer> {
             // Told to end before it is through, it leaves no processes behind.
             Runtime.getRuntime().addShutdownHook(new Thread(cluster::close));
             Round.Site site = new Round.Site(cluster, traffic, new Random(seed));
+            if (withSteps) {
+                steps = new UpgradeSteps(cluster);
+                steps.check();
+            }
             Belongings belongings = new Belongings(cluster);
             groups = shared;
             groups.start();
@@ -137,6 +151,10 @@ final class Upgrade implements Callable<Integer> {
                 advanceFleets(); // The next restart must find messages of the new format version.
 
                 happens(site, belongings, "late rollback", List.of(0), () -> rollBackTooLate(cluster, formats, before));
+            }
+            if (steps != null) {
+                restartAgain(site, belongings);
+                System.out.println(steps.finish());
             }
             NumberedTraffic.Tally tally = traffic.finish();
             System.out.println(groups.finish());
@@ -179,9 +197,15 @@ final class Upgrade implements Callable<Integer> {
                     "listeners.fleet.port=" + tenantPort,
                     "listeners.fleet.tenant=" + TENANT));
         }
+        if (withSteps) {
+            all.addAll(UpgradeSteps.BEFORE);
+        }
         all.addAll(assignments);
         if (current == Build.TO) {
             all.add(0, SoakGroup.SPREAD_EARLY);
+            if (withSteps) {
+                all.addAll(isSecondRestart ? UpgradeSteps.AFTER : UpgradeSteps.DURING);
+            }
             all.addAll(laterAssignments);
             all.add("cluster.format-version=" + hold);
         }
@@ -229,6 +253,17 @@ final class Upgrade implements Callable<Integer> {
         }
     }
 
+    private void restartAgain(Round.Site site, Belongings belongings) throws IOException, InterruptedException {
+        isSecondRestart = true;
+        for (int node = NODES - 1; node >= 0; node--) {
+            int restarted = node;
+            happens(site, belongings, "second restart", List.of(node), () -> {
+                stop(site.cluster().node(restarted));
+                site.cluster().restart(restarted);
+            });
+        }
+    }
+
     private void becomeAtOnce(Round.Site site, Belongings belongings, Build build)
             throws IOException, InterruptedException {
         List<Integer> all = List.of(0, 1, 2);
@@ -256,6 +291,9 @@ final class Upgrade implements Callable<Integer> {
         belongings.fetchAndLeave();
         advanceFleets();
         Objects.requireNonNull(groups).afterRound();
+        if (steps != null) {
+            steps.afterRound(!isSecondRestart);
+        }
     }
 
     private static final class Broken extends RuntimeException {

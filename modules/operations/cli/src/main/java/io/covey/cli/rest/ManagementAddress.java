@@ -60,6 +60,11 @@ public final class ManagementAddress {
         return command != null && command.commandLine().getParseResult().hasMatchedOption(name);
     }
 
+    /** Returns the options that select the configuration of the node on this host. */
+    public ConfigurationOptions configurationOptions() {
+        return options;
+    }
+
     /** Returns the URL of the management port, without a trailing slash. */
     public String base() {
         String address = given == null ? own(configurationOfNode()) : checked(given);
