@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +53,7 @@ final class Upgrade implements Callable<Integer> {
     @Option(
             names = "--steps",
             description = "start without a secret, with users without roles and with a disk that evicts, and take the"
-                    + " upgrade steps from 0.5, including the second rolling restart")
+                    + " upgrade steps from 0.5, including the second rolling restart; omits the load of the groups")
     private boolean withSteps;
 
     @Option(names = "--seed", paramLabel = "SEED", description = "of an earlier run: which clients move when")
@@ -129,8 +128,10 @@ final class Upgrade implements Callable<Integer> {
                 steps.check();
             }
             Belongings belongings = new Belongings(cluster);
-            groups = shared;
-            groups.start();
+            if (steps == null) {
+                groups = shared;
+                groups.start();
+            }
             startFleets(cluster, tenantPorts);
             traffic.begin(cluster);
             Round.printHead();
@@ -157,7 +158,9 @@ final class Upgrade implements Callable<Integer> {
                 System.out.println(steps.finish());
             }
             NumberedTraffic.Tally tally = traffic.finish();
-            System.out.println(groups.finish());
+            if (groups != null) {
+                System.out.println(groups.finish());
+            }
             for (UpgradeFleet fleet : fleets) {
                 System.out.println(fleet.finish());
             }
@@ -290,7 +293,9 @@ final class Upgrade implements Callable<Integer> {
         }
         belongings.fetchAndLeave();
         advanceFleets();
-        Objects.requireNonNull(groups).afterRound();
+        if (groups != null) {
+            groups.afterRound();
+        }
         if (steps != null) {
             steps.afterRound(!isSecondRestart);
         }
