@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,14 +19,27 @@ import org.junit.jupiter.api.Test;
 class PreviousReleaseUpgradeTest {
     @Test
     void aRollingUpgradeAndItsRollbackLoseNothing() throws Exception {
+        assertThat(upgrade("previous")).contains("becomes TO", "becomes FROM", "tenant acme", "all promises kept");
+    }
+
+    @Test
+    void theStepsOfTheChangelogKeepAClusterWorking() throws Exception {
+        String commit = Files.readString(new Release("0.5.0").file("commit")).strip();
+
+        assertThat(upgrade(commit, "--steps")).contains("second restart", "steps: ", "all promises kept");
+    }
+
+    private static String upgrade(String... arguments) throws Exception {
         ExternalTools.require("git", "mvn");
         ExternalTools.missing(Files.exists(Release.ROOT.resolve(".git")) ? null : "the Git history is missing");
         // Marks this build as current. Otherwise the script could rebuild the jars that other tests are using.
         Files.setLastModifiedTime(Path.of("target/harness-lib"), FileTime.from(Instant.now()));
         Path log = NodeProcess.work().resolve("upgrade-test.log");
+        List<String> command = new ArrayList<>(
+                List.of(Release.ROOT.resolve("scripts/upgrade-test").toString()));
+        command.addAll(List.of(arguments));
 
-        Process script = new ProcessBuilder(
-                        Release.ROOT.resolve("scripts/upgrade-test").toString(), "previous")
+        Process script = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
@@ -35,7 +50,7 @@ class PreviousReleaseUpgradeTest {
 
             assertThat(exited).as(output).isTrue();
             assertThat(script.exitValue()).as(output).isZero();
-            assertThat(output).contains("becomes TO", "becomes FROM", "tenant acme", "all promises kept");
+            return output;
         } finally {
             script.descendants().forEach(ProcessHandle::destroyForcibly);
             script.destroyForcibly();
