@@ -28,7 +28,6 @@ import io.covey.cli.operator.SourcesCommand;
 import io.covey.cli.operator.StatusCommands;
 import io.covey.cli.operator.TenantsCommand;
 import io.covey.cli.operator.TokensCommand;
-import io.covey.cli.operator.UpgradeAdvice;
 import io.covey.cli.operator.UsersCommand;
 import io.covey.cli.operator.ValidationsCommand;
 import io.covey.cli.report.BugReportCommand;

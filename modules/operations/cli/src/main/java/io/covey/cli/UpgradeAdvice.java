@@ -1,4 +1,4 @@
-package io.covey.cli.operator;
+package io.covey.cli;
 
 import io.covey.api.ClusterApi;
 import io.covey.api.ClusterApi.NodeStatus;
@@ -25,8 +25,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Collects the upgrade steps that {@code covey check} prints, also from a running node of the previous release. */
-public final class UpgradeAdvice {
-    public static final Duration TIMEOUT = Duration.ofSeconds(30);
+final class UpgradeAdvice {
+    static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** Somewhat below the 75 % from which the largest queues block their topics. */
     private static final int DISK_PERCENT_MIN = 60;
@@ -34,7 +34,7 @@ public final class UpgradeAdvice {
     private UpgradeAdvice() {}
 
     /** Returns the steps that the configuration alone reveals. */
-    public static List<String> ofConfiguration(Configuration configuration) {
+    static List<String> ofConfiguration(Configuration configuration) {
         List<String> notes = new ArrayList<>(UpgradeNotes.of(configuration, UpgradeNotes.Stored.NOTHING));
         notes.add(
                 UpgradeNotes.PREFIX + "overrides, stored users and a nearly full disk can need further steps; to check"
@@ -47,8 +47,7 @@ public final class UpgradeAdvice {
      *
      * @throws ConfigurationException if the cluster does not respond completely, or this release rejects an override
      */
-    public static List<String> ofRunningNode(Configuration configured, ManagementClient node)
-            throws InterruptedException {
+    static List<String> ofRunningNode(Configuration configured, ManagementClient node) throws InterruptedException {
         ClusterApi.ClusterStatus cluster = node.send(ClusterApi.NODES).value();
         SessionList reserved = node.send(
                         SessionsApi.LIST, new SessionsApi.SessionQuery("$withheld/*", null, "absent", 1))
