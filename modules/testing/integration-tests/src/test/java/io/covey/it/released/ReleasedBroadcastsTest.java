@@ -39,9 +39,9 @@ class ReleasedBroadcastsTest {
         for (int device = 0; device < DEVICES; device++) {
             try (Wire wire = resume(probe, "meter-" + device)) {
                 for (int n = 0; n < BROADCASTS; n++) {
-                    wire.receive("fleet/all", "all" + n, 1);
+                    wire.receive("fleet/all", "all " + n, 1);
                     if (device == DEVICE_WITH_COMMANDS) {
-                        wire.receive("cmd/meter-" + device, "own" + n, 1);
+                        wire.receive("cmd/meter-" + device, "own " + n, 1);
                     }
                 }
                 wire.disconnect();
