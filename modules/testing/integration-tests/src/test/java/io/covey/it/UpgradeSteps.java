@@ -106,7 +106,7 @@ final class UpgradeSteps {
         Waiting.untilDone(
                 "the abandoned queue blocks its topic",
                 () -> assertThat(publish(1, "backend", topic, payload)).isEqualTo(QUOTA_EXCEEDED));
-        CoveyCommand.run(0, "", List.of("kick", "--delete", "--yes", ABANDONED, "--config=/dev/null", management()));
+        CoveyCommand.run(0, "", List.of("kick", "--delete", ABANDONED, "--config=/dev/null", management()));
         Waiting.untilDone(
                 "the topic is accepted again",
                 () -> assertThat(publish(1, "backend", topic, payload)).isLessThan(0x80));
