@@ -50,7 +50,7 @@ x-environment: &environment
   COVEY_NODE_STOP_TIMEOUT: 5m
   COVEY_CLUSTER__ENABLED: "true"
   COVEY_CLUSTER__NAME: compose
-  COVEY_CLUSTER__FORMAT_VERSION: ${COVEY_FORMAT_VERSION:-auto} # see docs/guides/operate/upgrading.md
+  COVEY_CLUSTER__FORMAT_VERSION: ${COVEY_CLUSTER__FORMAT_VERSION:-auto} # see docs/guides/operate/upgrading.md
   COVEY_CLUSTER__MEMBERS: broker1.cluster:5701,broker2.cluster:5701,broker3.cluster:5701
 
 services:

@@ -17,10 +17,9 @@ final class Variables {
     private static final String FILE = "_FILE";
 
     /** Variables that scripts and docker-compose.yml read. They set no key. */
-    private static final Pattern NON_KEY_VARIABLES =
-            Pattern.compile("COVEY_(JAVA_OPTS|CREDENTIALS(_FILE)?|DIST|HOME|REQUIRE_TOOLS|CLUSTER_DIR"
-                    + "|CLUSTER_BASE|IMAGE|IMAGE_BASE|IMAGE_JDK|PUBLISH|ANONYMOUS|USERS"
-                    + "|FORMAT_VERSION|(BROKER\\d|HAPROXY|PROMETHEUS|GRAFANA)_.*)");
+    private static final Pattern NON_KEY_VARIABLES = Pattern.compile(
+            "COVEY_(JAVA_OPTS|CREDENTIALS(_FILE)?|DIST|HOME|REQUIRE_TOOLS|CLUSTER_DIR"
+                    + "|CLUSTER_BASE|IMAGE|IMAGE_BASE|IMAGE_JDK|PUBLISH|ANONYMOUS|USERS|(BROKER\\d|HAPROXY|PROMETHEUS|GRAFANA)_.*)");
 
     /**
      * Variables that Kubernetes creates for each Service, such as COVEY_CLUSTER_PORT=tcp://10.0.0.1:5701 for a Service

@@ -118,7 +118,7 @@ final class ComposeUpgrade {
         builder.environment().putAll(environment);
         builder.environment().put("COMPOSE_FILE", deployment.file.toString());
         builder.environment().put("COVEY_IMAGE", deployment.image);
-        builder.environment().put("COVEY_FORMAT_VERSION", deployment.formatVersion);
+        builder.environment().put("COVEY_CLUSTER__FORMAT_VERSION", deployment.formatVersion);
         Process process = builder.start();
         process.getOutputStream().close();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
