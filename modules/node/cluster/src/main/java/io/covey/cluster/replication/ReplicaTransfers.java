@@ -31,6 +31,9 @@ public final class ReplicaTransfers {
     /** Until a snapshot is decoded, it shares no payloads with other buckets. They may take this fraction of the heap. */
     private static final int HEAP_PER_UNSHARED_PAYLOAD_BYTE = 1_024;
 
+    /** Twelve buckets may move concurrently, in about five copies each. So each may contain this fraction of the heap in large payloads. */
+    private static final int HEAP_PER_INLINE_PAYLOAD_BYTE = 128;
+
     /** Snapshots that wait for their receivers may use this fraction of the heap. */
     private static final int HEAP_PER_STREAMED_BYTE = 16;
 
@@ -62,7 +65,7 @@ public final class ReplicaTransfers {
 
     ReplicaTransfers(PartitionHost host, NamedPayloads.PayloadSource peers, int partitions, long heapBytes) {
         this.streamed = new StreamedSnapshots(peers, System::nanoTime, heapBytes / HEAP_PER_STREAMED_BYTE);
-        this.named = new NamedPayloads(host.limits(), peers);
+        this.named = new NamedPayloads(host.limits(), heapBytes / HEAP_PER_INLINE_PAYLOAD_BYTE, peers);
         this.host = host;
         this.builder = new ReplicaBuilder(host, partitions);
         this.prefetcher = new ReplicaPrefetcher(host, this);
@@ -122,13 +125,13 @@ public final class ReplicaTransfers {
         return StreamedSnapshots.isId(id) ? streamed.chunk(id, offset) : named.chunk(id, offset);
     }
 
-    private boolean namesPayloads(Bucket bucket) {
+    private boolean hasManyPayloads(Bucket bucket) {
         return bucket.largePayloadBytes() - bucket.duplicateBytes() > payloadBytesMax;
     }
 
     /** Encodes a whole bucket. Call it on the partition thread, or while no batch can run. */
     SplicedBytes encode(Bucket bucket) {
-        return namesPayloads(bucket) ? named.encode(bucket) : ReplicaCodec.positioned(bucket);
+        return hasManyPayloads(bucket) ? named.encode(bucket) : ReplicaCodec.positioned(bucket);
     }
 
     /** Encodes a replica that Hazelcast sends. */
@@ -153,7 +156,7 @@ public final class ReplicaTransfers {
     /** Returns the tail if there is one, and otherwise a snapshot. */
     private SplicedBytes encode(Bucket bucket, @Nullable SplicedBytes tail, boolean mayStream) {
         SplicedBytes bytes = tail == null ? encode(bucket) : tail;
-        long size = tail == null && !namesPayloads(bucket) ? bucket.distinctBytes() : bytes.length();
+        long size = tail == null && !hasManyPayloads(bucket) ? bucket.distinctBytes() : bytes.length();
         return mayStream && size >= BucketHolder.LARGE_BYTES ? streamed.offer(bytes) : bytes;
     }
 
@@ -199,8 +202,8 @@ public final class ReplicaTransfers {
             holder.setPartition(partition);
             tails.expectMigration(partition);
             SplicedBytes tail = copy == null ? null : tail(partition, bucket, copy, true);
-            // A snapshot that names its payloads cannot be logged as it arrives, so it travels with the migration.
-            return tail == null && namesPayloads(bucket)
+            // A snapshot with many payloads is decoded on arrival, so it travels with the migration.
+            return tail == null && hasManyPayloads(bucket)
                     ? NOTHING
                     : encode(bucket, tail, true).toByteArray();
         });

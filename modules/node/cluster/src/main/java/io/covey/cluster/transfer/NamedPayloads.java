@@ -35,6 +35,7 @@ public final class NamedPayloads {
     private static final int HEAD_CAPACITY = 256;
 
     private final BucketLimits limits;
+    private final long inlineBytesMax;
     private final PayloadSource members;
 
     /** Arrays are compared by identity. */
@@ -61,15 +62,19 @@ public final class NamedPayloads {
         }
     }
 
-    public NamedPayloads(BucketLimits limits, PayloadSource members) {
+    /** @param inlineBytesMax up to this many bytes of large payloads stay in the snapshot, because a fetch can fail */
+    public NamedPayloads(BucketLimits limits, long inlineBytesMax, PayloadSource members) {
         this.limits = limits;
+        this.inlineBytesMax = inlineBytesMax;
         this.members = members;
     }
 
     /** Encodes a bucket. On the partition's thread, or while no batch may run. */
     public SplicedBytes encode(Bucket bucket) {
         List<byte[]> payloads = new ArrayList<>();
-        SplicedBytes snapshot = bucket.snapshot(new PayloadReferences(payloads));
+        SplicedBytes snapshot = bucket.largePayloadBytes() - bucket.duplicateBytes() <= inlineBytesMax
+                ? bucket.snapshot()
+                : bucket.snapshot(new PayloadReferences(payloads));
         offered.values().removeIf(reference -> reference.refersTo(null));
         SplicedBytes bytes = new SplicedBytes(HEAD_CAPACITY);
         bytes.writer().u8(WITHOUT_PAYLOADS).string(members.self()).varInt(payloads.size());

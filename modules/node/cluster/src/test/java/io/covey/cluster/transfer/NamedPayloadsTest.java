@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 /** A bucket with many bytes of large payloads is sent without them. */
 class NamedPayloadsTest implements NamedPayloads.PayloadSource {
     private static final int BYTES = 2_500_000;
-    private final NamedPayloads sender = new NamedPayloads(BucketLimits.DEFAULT, this);
-    private final NamedPayloads receiver = new NamedPayloads(BucketLimits.DEFAULT, this);
+    private final NamedPayloads sender = new NamedPayloads(BucketLimits.DEFAULT, BYTES, this);
+    private final NamedPayloads receiver = new NamedPayloads(BucketLimits.DEFAULT, BYTES, this);
     private final Bucket bucket = new Bucket(BucketLimits.DEFAULT);
     private UnaryOperator<byte[]> network = UnaryOperator.identity();
     private int fetchedBytes;
@@ -67,6 +67,15 @@ class NamedPayloadsTest implements NamedPayloads.PayloadSource {
         assertThat(receiver.decode(bytes).digest()).isEqualTo(bucket.digest());
         assertThat(first.digest()).isEqualTo(bucket.digest());
         assertThat(fetchedBytes).isEqualTo(2 * BYTES);
+    }
+
+    @Test
+    void fewPayloadBytesStayInTheSnapshot() {
+        retain(4);
+
+        assertThat(receiver.decode(sender.encode(bucket).toByteArray()).digest())
+                .isEqualTo(bucket.digest());
+        assertThat(fetchedBytes).isZero();
     }
 
     @Test
