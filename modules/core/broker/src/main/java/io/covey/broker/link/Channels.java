@@ -55,6 +55,16 @@ public final class Channels {
      * @return the channel if a QoS 0 publisher has to pause, otherwise null
      */
     public @Nullable BackPressureSource offer(ShardAddress target, ShardMessage.Publishes.PublishItem item) {
+        return offer(target, item, false);
+    }
+
+    /** Sends an item that reaches no client, so that its drop is not reported as a lost message. */
+    public void offerMarker(ShardAddress target, ShardMessage.Publishes.PublishItem marker) {
+        var unused = offer(target, marker, true);
+    }
+
+    private @Nullable BackPressureSource offer(
+            ShardAddress target, ShardMessage.Publishes.PublishItem item, boolean isMarker) {
         Channel channel = outgoing.get(target);
         if (channel == null) {
             // Use the latest view, not the last one delivered to this shard: a route may be visible before the
@@ -66,7 +76,9 @@ public final class Channels {
             outgoing.put(target, channel);
         }
         if (!channel.offer(item, loop.monotonicMillis())) {
-            drops.reportUndelivered(Cause.CHANNEL_FULL, "", item.publisher(), item.message());
+            if (!isMarker) {
+                drops.reportUndelivered(Cause.CHANNEL_FULL, "", item.publisher(), item.message());
+            }
             return null;
         }
         unflushed.add(channel);

@@ -81,7 +81,7 @@ public final class DispatchedWills {
                 recent.isDuplicate(will.origin);
                 for (ShardAddress shard : shards) {
                     if (will.informed.add(shard)) {
-                        channels.offer(
+                        channels.offerMarker(
                                 shard,
                                 new ShardMessage.Publishes.PublishItem(later.publisher, MARKER, will.origin, null));
                     }

@@ -272,7 +272,7 @@ public final class FanOut {
         }
         ShardMessage.Publishes.PublishItem marker =
                 new ShardMessage.Publishes.PublishItem("", DispatchedWills.MARKER, watermark, null);
-        others.forEach(shard -> channels.offer(shard, marker));
+        others.forEach(shard -> channels.offerMarker(shard, marker));
     }
 
     /**
