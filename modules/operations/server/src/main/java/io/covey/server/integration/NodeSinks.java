@@ -46,6 +46,8 @@ public final class NodeSinks {
     /** The sinks that overrides define. Every node reads those itself. */
     private volatile Set<String> overridden = Set.of();
 
+    private volatile List<SinkRule> peerRules = List.of();
+
     private boolean served;
     private boolean configured;
 
@@ -184,6 +186,7 @@ public final class NodeSinks {
         return () -> {
             overridden = byOverride;
             sinks.configure(changed);
+            compilePeerRules(); // the functions may have changed
         };
     }
 
@@ -195,7 +198,14 @@ public final class NodeSinks {
     }
 
     void usePeerRules(List<SinkRule> rules) {
-        sinks.usePeerRules(rules, settings.plugins().functions());
+        peerRules = rules;
+        compilePeerRules();
+    }
+
+    private void compilePeerRules() {
+        synchronized (sinks) { // not this object's lock, under which other methods block
+            sinks.usePeerRules(peerRules, settings.plugins().functions());
+        }
     }
 
     /** Stops the workers, and waits briefly for their writes, which the next worker would otherwise send again. */
