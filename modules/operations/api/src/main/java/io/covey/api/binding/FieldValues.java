@@ -114,7 +114,11 @@ final class FieldValues {
                     .orElse("a string");
         }
         if (raw == List.class) {
-            return ApiField.elementType(type).equals(String.class) ? "a list of strings" : "a list of objects";
+            Type element = ApiField.elementType(type);
+            if (element.equals(Integer.class)) {
+                return "a list of whole numbers";
+            }
+            return element.equals(String.class) ? "a list of strings" : "a list of objects";
         }
         return raw == Instant.class ? "a time such as 2030-01-31T12:00:00Z" : "an object";
     }

@@ -101,7 +101,7 @@ public final class RequestReader<Q> {
         return field.defaultValue();
     }
 
-    /** @param field has the constraints; null for an element of a list or map */
+    /** @param field has the constraints; null for an element of a list or map that has none */
     private Object value(@Nullable Object given, Type type, @Nullable ApiField field, String place) {
         Class<?> raw = ApiField.rawType(type);
         if (given instanceof JsonObject object && (raw.isRecord() || raw == Map.class)) {
@@ -109,8 +109,9 @@ public final class RequestReader<Q> {
         }
         if (given instanceof JsonArray list && raw == List.class) {
             JsonArray elements = new JsonArray();
+            ApiField ranged = field != null && field.has(Range.class) ? field : null;
             for (int i = 0; i < list.size(); i++) {
-                elements.add(value(list.getValue(i), ApiField.elementType(type), null, place + "[" + i + "]"));
+                elements.add(value(list.getValue(i), ApiField.elementType(type), ranged, place + "[" + i + "]"));
             }
             return elements;
         }

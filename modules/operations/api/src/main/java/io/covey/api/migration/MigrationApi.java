@@ -82,6 +82,7 @@ public final class MigrationApi {
             @Doc(
                     "the Packet Identifiers of the client's QoS 2 publishes that await PUBREL. A retry of one is dropped, so"
                             + " import its message as an item of the kind publish")
+            @Range(min = 1, max = 65_535)
             @OmitIfNull
             @Nullable
             List<Integer> unreleasedPacketIds) {}

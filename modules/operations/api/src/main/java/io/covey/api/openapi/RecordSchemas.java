@@ -60,7 +60,9 @@ final class RecordSchemas {
                         && field(scope).isNullable()
                         && !field(scope).has(OmitIfNull.class))
                 .withInstanceAttributeOverride((schema, scope, context) -> {
-                    if (!scope.isFakeContainerItemScope()) {
+                    if (scope.isFakeContainerItemScope()) {
+                        bound(schema, field(scope));
+                    } else {
                         constrain(schema, field(scope));
                     }
                 });
@@ -113,15 +115,7 @@ final class RecordSchemas {
         }
     }
 
-    /** Adds the description, the constraints and the default of a field to its schema. */
-    static void constrain(ObjectNode schema, ApiField field) {
-        describe(schema, field.component());
-        if (field.has(AnyJson.class)) {
-            List.of("string", "number", "boolean", "object", "array").forEach(schema.putArray("type")::add);
-            schema.put("additionalProperties", true).putObject("items");
-        }
-        field.annotation(OneOf.class).ifPresent(words -> List.of(words.value()).forEach(schema.putArray("enum")::add));
-        field.annotation(MaxLength.class).ifPresent(length -> schema.put("maxLength", length.value()));
+    private static void bound(ObjectNode schema, ApiField field) {
         field.annotation(Range.class).ifPresent(range -> {
             schema.put("minimum", range.min());
             if (range.max() < Long.MAX_VALUE) {
@@ -131,6 +125,20 @@ final class RecordSchemas {
                 LongStream.rangeClosed(range.min(), range.max()).forEach(schema.putArray("enum")::add);
             }
         });
+    }
+
+    /** Adds the description, the constraints and the default of a field to its schema. */
+    static void constrain(ObjectNode schema, ApiField field) {
+        describe(schema, field.component());
+        if (field.has(AnyJson.class)) {
+            List.of("string", "number", "boolean", "object", "array").forEach(schema.putArray("type")::add);
+            schema.put("additionalProperties", true).putObject("items");
+        }
+        field.annotation(OneOf.class).ifPresent(words -> List.of(words.value()).forEach(schema.putArray("enum")::add));
+        field.annotation(MaxLength.class).ifPresent(length -> schema.put("maxLength", length.value()));
+        if (ApiField.rawType(field.type()) != List.class) {
+            bound(schema, field);
+        }
         Object value = field.defaultValue();
         if (value != null) {
             schema.putPOJO("default", value);

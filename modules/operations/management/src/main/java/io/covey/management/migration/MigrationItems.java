@@ -79,9 +79,6 @@ record MigrationItems(long nowMillis, UnaryOperator<String> owners) {
 
     private static List<Integer> unreleased(MigratedSession session) {
         List<Integer> ids = Objects.requireNonNullElse(session.unreleasedPacketIds(), List.of());
-        require(
-                ids.stream().allMatch(id -> id >= 1 && id <= PACKET_IDS),
-                "unreleasedPacketIds must be from 1 to 65535");
         return ids.stream().distinct().toList();
     }
 
