@@ -108,9 +108,7 @@
     <!-- Whether TimeBounds asserts its bounds, and which integration tests may run beside another. -->
     <covey.timing>false</covey.timing>
     <concurrent.tags>beside-others</concurrent.tags>
-    <!-- The JVMs for the tests of cluster, and for those integration tests. -->
     <cluster.forks>3</cluster.forks>
-    <concurrent.forks>2</concurrent.forks>
     <!-- Whether the tests with the tag "sampled" run only some of their seeds or releases. -->
     <covey.sample>true</covey.sample>
     <japicmp.phase>verify</japicmp.phase>
@@ -789,8 +787,6 @@
       </activation>
       <properties>
         <test.tags>!(${suite.tags})</test.tags>
-        <!-- The gate asserts no time bound, and its tests wait for a third of their time. -->
-        <concurrent.forks>3</concurrent.forks>
       </properties>
     </profile>
     <profile>

@@ -303,11 +303,11 @@
             <artifactId>maven-surefire-plugin</artifactId>
             <executions>
               <execution>
-                <!-- Classes that mostly wait run concurrently. -->
+                <!-- Classes that mostly wait run two at a time. -->
                 <id>default-test</id>
                 <configuration>
                   <groups>(${test.tags}) &amp; (${concurrent.tags})</groups>
-                  <forkCount>${concurrent.forks}</forkCount>
+                  <forkCount>2</forkCount>
                 </configuration>
               </execution>
               <execution>

@@ -7,7 +7,7 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Lets the build run this class beside others, each in its own JVM. A test whose time bounds are asserted still runs
+ * Lets the build run this class beside one other, each in its own JVM. A test whose time bounds are asserted still runs
  * alone.
  */
 @Tag("beside-others")
