@@ -22,11 +22,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class ClusterSimulationTest {
     private static final long FIRST = Long.getLong("covey.sim.first", 1);
-    private static final boolean SAMPLE = Boolean.getBoolean("covey.sample");
-
-    /** A seed's remainder of division by 20 selects its features, so the sample has each of them. */
-    private static final int SEEDS = Integer.getInteger("covey.sim.seeds", SAMPLE ? 20 : 250);
-
+    private static final int SEEDS =
+            Integer.getInteger("covey.sim.seeds", Boolean.getBoolean("covey.sample") ? 32 : 250);
     private static final int TAMPERED_SEEDS_MAX = 200;
 
     @Test
@@ -83,9 +80,8 @@ class ClusterSimulationTest {
 
     @Tag("slow")
     @Test
-    @Tag("sampled")
     void nothingIsLostInLargeClusters() {
-        assertThat(faultsOf(ClusterShape.LARGE, SAMPLE ? 1 : 3)).hasSizeGreaterThan(3);
+        assertThat(faultsOf(ClusterShape.LARGE, 3)).hasSizeGreaterThan(3);
     }
 
     @Tag("search")

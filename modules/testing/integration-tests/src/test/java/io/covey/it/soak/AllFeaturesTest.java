@@ -8,18 +8,15 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
  * Runs all features on three nodes through a kill, a rejoin, a rolling restart and a kill of all nodes. The ledger
- * checks loss, order and progress [durable before ack, exactly once, message ordering]. The gate's rolling restart
- * ends after the first node.
+ * checks loss, order and progress [durable before ack, exactly once, message ordering].
  */
 @NullMarked
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
-@Tag("sampled")
 class AllFeaturesTest {
     /** The fraction of {@code storage.max-size} that the backlog takes: enough to have queues on disk. */
     private static final double BACKLOG = 0.02;
@@ -55,8 +52,7 @@ class AllFeaturesTest {
         run.perform("kill and rejoin", () -> killAndRejoin(site, run));
 
         additional.storeRetainedMessageAndEvents();
-        List<Integer> nodes = site.cluster.initialNodes();
-        for (int node : Boolean.getBoolean("covey.sample") ? nodes.subList(0, 1) : nodes) {
+        for (int node : site.cluster.initialNodes()) {
             run.perform("restart " + SoakCluster.name(node), () -> {
                 site.cluster.stop(node);
                 site.cluster.launch(List.of(node));
