@@ -124,14 +124,12 @@ public record ClusterSettings(
             return (backupCount + 1) / 2;
         }
 
-        /** Returns how many backups a batch needs at a format version. Covey 0.5 relies on all of them in a recovery. */
-        public int backupsForWrite(int formatVersion) {
-            return formatVersion < FormatVersion.MAJORITY_WRITES ? backupCount : backupsRequired();
-        }
-
-        /** Returns how many replicas a batch needs at a format version, including the owner's. */
+        /**
+         * Returns how many replicas a batch needs at a format version, including the owner's. Covey 0.5 relies on all of
+         * them in a recovery.
+         */
         public int replicasForWrite(int formatVersion) {
-            return backupsForWrite(formatVersion) + 1;
+            return 1 + (formatVersion < FormatVersion.MAJORITY_WRITES ? backupCount : backupsRequired());
         }
     }
 

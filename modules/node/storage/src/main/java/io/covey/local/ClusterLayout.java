@@ -1,5 +1,7 @@
 package io.covey.local;
 
+import java.util.Collection;
+
 /**
  * How many nodes share the replicas.
  *
@@ -20,6 +22,22 @@ public record ClusterLayout(int nodes, int fewestNodes, int replicas, long balan
 
     boolean wasBalancedAfter(long nanos) {
         return balancedAtNanos - nanos > 0;
+    }
+
+    /**
+     * Returns the growth of each node's data after the loss of as many nodes as a partition has backups, or of a zone.
+     * A loss that leaves no majority does not count, because it stops the cluster.
+     *
+     * @param zoneSizes the number of nodes in each zone
+     */
+    public double largestGrowth(Collection<Long> zoneSizes) {
+        int spare = (nodes - 1) / 2;
+        int zone = zoneSizes.stream()
+                .mapToInt(Long::intValue)
+                .filter(size -> size <= spare && replicas > 1)
+                .max()
+                .orElse(0);
+        return growth(nodes - Math.max(zone, Math.min(replicas - 1, spare)));
     }
 
     /** Returns the factor by which each node's data grows if only this many nodes remain. */

@@ -26,6 +26,9 @@ public final class FailoverReserve {
     /** Additional replicas become the node's own only if they leave this fraction of the limit free. */
     private static final int ADOPTION_DIVISOR = 32;
 
+    /** The growth that the default limit leaves space for. Whoever raises the limit has chosen a smaller reserve. */
+    private static final double DEFAULT_GROWTH = 1.5;
+
     private static final long NO_REPLICA = -1;
     private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(5);
     private static final Logger LOG = LoggerFactory.getLogger(FailoverReserve.class);
@@ -43,6 +46,7 @@ public final class FailoverReserve {
     private volatile int ownReplicas = Integer.MAX_VALUE;
     private volatile long allowedBytes;
     private volatile double growth = 1;
+    private volatile long stateBytesMax;
 
     // Guarded by this object.
     private final LogThrottle warning = new LogThrottle(WARNING_NANOS);
@@ -65,6 +69,7 @@ public final class FailoverReserve {
     FailoverReserve(int partitions, long limit, long ceiling, LongSupplier nodeBytes, BooleanSupplier spills) {
         this.limit = limit;
         this.bytesMax = Math.max(0, ceiling - limit);
+        this.stateBytesMax = limit;
         this.nodeBytes = nodeBytes;
         this.spills = spills;
 
@@ -116,6 +121,24 @@ public final class FailoverReserve {
             ownReplicas = Math.max(1, replicas);
         }
         wasBalanced = true;
+    }
+
+    /** Records the factor by which this node's replicas grow in the largest failure that the cluster must survive. */
+    public synchronized void expectGrowth(double factor) {
+        double covered = Math.max(DEFAULT_GROWTH, 1 + (double) bytesMax / limit);
+        long fitting = factor > covered ? (long) (limit * covered / factor) : limit;
+        if (fitting != stateBytesMax) {
+            LOG.info(
+                    "limiting sessions and retained messages to what a failover can hold; bytes={} mqtt.memory-limit={}",
+                    fitting,
+                    limit);
+        }
+        stateBytesMax = fitting;
+    }
+
+    /** Returns the limit for sessions and other state. It cannot spill, so it must fit the reserve after a failover. */
+    long stateBytesMax() {
+        return stateBytesMax;
     }
 
     /** Updates the size of the cluster, and logs the state of the reserve. Call it periodically. */

@@ -34,10 +34,8 @@ final class ReplicaMemory implements StoredMemory {
 
     /** Returns the limits with the shares that the node or this partition rejects. Call it on the partition's thread. */
     BucketLimits restrict(int partition, BucketLimits limits) {
-        int ofNode =
-                state.bytes() + displacedBy(connectionBytes() + account.routeBytes(MemoryKind.SUBSCRIPTIONS)) < bytesMax
-                        ? 0
-                        : StateSizes.rejectedBy(account);
+        long displaced = displacedBy(connectionBytes() + account.routeBytes(MemoryKind.SUBSCRIPTIONS));
+        int ofNode = state.bytes() + displaced < bytesMax() ? 0 : StateSizes.rejectedBy(account);
         int rejected = ofNode | state.rejectedIn(partition, limits.bucketBytesMax());
         if (rejected != 0) {
             log.rejectsShares(rejected, ofNode == 0 ? "mqtt.bucket.bytes" : "mqtt.memory-limit");
@@ -94,7 +92,7 @@ final class ReplicaMemory implements StoredMemory {
 
     @Override
     public long bytesMax() {
-        return bytesMax;
+        return replicas.reserve().stateBytesMax();
     }
 
     @Override

@@ -165,6 +165,39 @@ class FailoverReserveTest {
     }
 
     @Test
+    void theStateOfEveryLayoutFitsTheHeapAfterTheLossOfItsBackupsOrOfAZone() {
+        for (int nodes = 1; nodes <= 30; nodes++) {
+            for (int replicas = 2; replicas <= Math.min(nodes, 7); replicas++) {
+                for (long zone = 1; zone <= nodes; zone++) {
+                    ClusterLayout layout = new ClusterLayout(nodes, nodes, replicas, 0);
+                    reserve.expectGrowth(layout.largestGrowth(List.of(zone)));
+                    long largest = reserve.stateBytesMax();
+                    for (int lost = 1; 2 * lost < nodes; lost++) {
+                        if (lost < replicas || lost == zone) {
+                            largest = Math.max(
+                                    largest, reserve.stateBytesMax() * nodes / Math.max(nodes - lost, replicas));
+                        }
+                    }
+                    assertThat(largest).as("%s, zone of %d", layout, zone).isLessThanOrEqualTo(30_000);
+                    assertThat(reserve.stateBytesMax() == LIMIT || largest > 29_990)
+                            .as("%s gives up no more than it must", layout)
+                            .isTrue();
+                }
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30000, 18000", "21000, 18000", "40000, 20000"})
+    void fiveNodesLimitTheirStateUnlessTheReserveIsLargeEnough(long ceiling, long stateBytesMax) {
+        reserve = withCeiling(ceiling);
+        reserve.expectGrowth(new ClusterLayout(5, 5, 3, 0).largestGrowth(List.of()));
+        assertThat(reserve.stateBytesMax()).isBetween(stateBytesMax - 1, stateBytesMax);
+        reserve.expectGrowth(new ClusterLayout(6, 6, 3, 0).largestGrowth(List.of()));
+        assertThat(reserve.stateBytesMax()).isEqualTo(LIMIT);
+    }
+
+    @Test
     void replicasMayTakeThreeQuartersOfAHeapThatIsNotTiny() {
         assertThat(FailoverReserve.ceilingOf(4L << 30)).isEqualTo(3L << 30);
         assertThat(FailoverReserve.ceilingOf(108 << 20)).isEqualTo(60 << 20);

@@ -14,7 +14,7 @@ public interface StoredMemory {
         return bytes;
     }
 
-    /** Returns the ceiling for the state in the replicas, {@code mqtt.memory-limit}. */
+    /** Returns the ceiling for the state in the replicas, which is at most {@code mqtt.memory-limit}. */
     default long bytesMax() {
         return Long.MAX_VALUE;
     }

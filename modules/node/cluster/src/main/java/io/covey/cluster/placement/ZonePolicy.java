@@ -3,10 +3,12 @@ package io.covey.cluster.placement;
 import com.hazelcast.cluster.Member;
 import io.covey.control.ZonePlacement;
 import io.covey.grid.PlacementPolicy;
+import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +42,15 @@ public final class ZonePolicy implements PlacementPolicy {
     /** Returns a member's zone, or the empty string if it has none. */
     static String zoneOf(Member member) {
         return member.getAttributes().getOrDefault(ATTRIBUTE, "");
+    }
+
+    /** Returns the number of members in each named zone. */
+    public static Collection<Long> zoneSizes(List<Member> members) {
+        return members.stream()
+                .map(ZonePolicy::zoneOf)
+                .filter(zone -> !zone.isEmpty())
+                .collect(Collectors.groupingBy(zone -> zone, Collectors.counting()))
+                .values();
     }
 
     @Override

@@ -170,9 +170,9 @@ public final class PartitionHost {
         return replication.backupCount();
     }
 
-    /** Returns the fewest backups with which an owner accepts a batch at the cluster's format version. */
-    public int backupsForWrite() {
-        return replication.backupsForWrite(format.version());
+    /** Returns the fewest replicas, including its own, with which an owner accepts a batch at the cluster's format. */
+    public int replicasForWrite() {
+        return replication.replicasForWrite(format.version());
     }
 
     private int backupsRequired() {
@@ -331,7 +331,7 @@ public final class PartitionHost {
      * [durable before ack]. After a failure, they may have any index.
      */
     private boolean isWritable(HazelcastInstance hazelcast, int partition) {
-        return assignedBackups(here(hazelcast), partition) >= backupsForWrite();
+        return assignedBackups(here(hazelcast), partition) + 1 >= replicasForWrite();
     }
 
     /** Returns whether every partition has an owner, and enough backups for a batch. */

@@ -9,10 +9,12 @@ import com.hazelcast.map.listener.EntryUpdatedListener;
 import io.covey.cluster.ClusterMaps;
 import io.covey.cluster.placement.BalancedTable;
 import io.covey.cluster.placement.LayoutView;
+import io.covey.cluster.placement.ZonePolicy;
 import io.covey.cluster.replication.HazelcastBuckets;
 import io.covey.cluster.replication.PartitionHost;
 import io.covey.grid.GridMember;
 import io.covey.local.ClusterLayout;
+import io.covey.local.FailoverReserve;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -99,9 +101,9 @@ public final class LayoutMonitor implements LayoutView {
                         before.replicas(),
                         before.balancedAtNanos());
         if (balanced && !layout.isDegraded()) {
-            host.load()
-                    .reserve()
-                    .balanced(table.replicasOf(hazelcast.getCluster().getLocalMember()));
+            FailoverReserve reserve = host.load().reserve();
+            reserve.balanced(table.replicasOf(hazelcast.getCluster().getLocalMember()));
+            reserve.expectGrowth(layout.largestGrowth(ZonePolicy.zoneSizes(staying)));
         }
         host.load().reserve().review(layout);
     }
@@ -132,7 +134,7 @@ public final class LayoutMonitor implements LayoutView {
 
     /** Returns whether a majority, and the replicas that a write needs, remain without one node. */
     boolean hasSpareNode() {
-        return agreedNodes.getAsInt() > Math.max(2, host.backupsForWrite() + 1);
+        return agreedNodes.getAsInt() > Math.max(2, host.replicasForWrite());
     }
 
     private List<Member> staying() {

@@ -95,7 +95,7 @@ public final class NodeRemoval {
         require(down.contains(node) || missing > down.size(), "it is not among the nodes that are down: " + down);
         // If more names are down than nodes are missing, a replacement has already taken a place.
         int after = missing >= down.size() ? size - 1 : size;
-        int needed = PartitionHost.of(hazelcast).backupsForWrite() + 1;
+        int needed = PartitionHost.of(hazelcast).replicasForWrite();
         require(
                 members.size() >= needed,
                 members.size() + " nodes are running, and " + needed + " are needed for the replicas of a write");

@@ -62,7 +62,7 @@ public final class PartitionDrain {
     private final ReplicaCheck replicas;
     private final DataMemberPromotion promotion;
     private final int backupCount;
-    private final IntSupplier backupsForWrite;
+    private final IntSupplier replicasForWrite;
     private final ChunkStore chunks;
     private final ChunkExchange exchange;
     private @Nullable Thread running;
@@ -82,7 +82,7 @@ public final class PartitionDrain {
         this.nodeId = nodeId;
         this.replicas = replicas;
         this.backupCount = host.backupCount();
-        this.backupsForWrite = host::backupsForWrite;
+        this.replicasForWrite = host::replicasForWrite;
         this.chunks = host.spill().store();
         this.exchange = host.chunkExchange();
     }
@@ -124,7 +124,7 @@ public final class PartitionDrain {
                 int needed = others(false)
                         .filter(other -> !admitted.contains(id(other)))
                         .mapToInt(MemberAttributes::minimumMembers)
-                        .reduce(Math.max(remainingNodesMin, backupsForWrite.getAsInt() + 1), Math::max);
+                        .reduce(Math.max(remainingNodesMin, replicasForWrite.getAsInt()), Math::max);
                 if (left < needed) {
                     return "it would leave " + left + " nodes, and " + needed
                             + " are needed (at least cluster.minimum-members, and the replicas that a write needs)";
@@ -332,6 +332,6 @@ public final class PartitionDrain {
         long others = hazelcast.getCluster().getMembers().stream()
                 .filter(member -> !member.isLiteMember())
                 .count();
-        return others <= backupsForWrite.getAsInt() ? "" : replicas.behind();
+        return others < replicasForWrite.getAsInt() ? "" : replicas.behind();
     }
 }

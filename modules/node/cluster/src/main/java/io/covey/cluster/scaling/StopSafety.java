@@ -75,7 +75,7 @@ public final class StopSafety {
         if (layout.hasSpareNode()) {
             return describeReplicas();
         }
-        return host.backupsForWrite() > 1
+        return host.replicasForWrite() > 2
                 ? "the other nodes would be too few for the replicas that a write needs"
                 : "the other nodes would have no quorum";
     }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Three nodes whose sessions nearly fill the default memory limit of a small heap serve with one missing (ADR 0035). */
+/** Nodes whose sessions nearly fill the default memory limit of a small heap serve while others are missing (ADR 0035). */
 @Tag("faults")
 @Timeout(600)
 @NullMarked
@@ -84,6 +84,29 @@ class FullMemoryFailoverTest {
             awaitSafeToStop(cluster);
             receiveBacklog(cluster);
             assertThat(highestUse(cluster)).isLessThan(1);
+        }
+    }
+
+    @Test
+    void fiveNodesThatRejectFurtherSessionsSurviveTheLossOfTwo() throws Exception {
+        List<String> heap = List.of("-Xmx256m", "-XX:+ExitOnOutOfMemoryError");
+        try (ClusterProcesses cluster = ClusterProcesses.startFirst(5, 5, List.of(), heap)) {
+            awaitSafeToStop(cluster);
+            FLEET.prepare(cluster.node(0));
+            int created = FLEET.size();
+            for (int part = 1; created == FLEET.size(); part++) {
+                JsonObject result = new PreparedFleet("device-" + part + "-", created).importThrough(cluster.node(0));
+                created = result.getInteger("created", 0);
+            }
+            assertThat(highestUse(cluster)).isBetween(0.8, 0.95);
+            queueBacklog(cluster);
+
+            cluster.node(3).kill();
+            cluster.node(4).kill();
+            useWithAllReplicas = 1.35;
+            serveWithout(cluster, 2);
+            receiveBacklog(cluster);
+            assertThat(cluster.node(0).log()).contains("use the failover reserve");
         }
     }
 
