@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
  * checks loss, order and progress [durable before ack, exactly once, message ordering].
  */
 @NullMarked
+@Tag("faults")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class AllFeaturesTest {
     /** The fraction of {@code storage.max-size} that the backlog takes: enough to have queues on disk. */
