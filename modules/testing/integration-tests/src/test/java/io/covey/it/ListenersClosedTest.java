@@ -18,8 +18,8 @@ class ListenersClosedTest {
 
     @Test
     void aNodeDoesNotListenBeforeItHasTheRoutesAndThePartitionsHaveTheirCopies() throws Exception {
-        // Two of three nodes are a majority, but too few for the copies: routes cannot be read, for no bucket answers.
-        try (ClusterProcesses cluster = ClusterProcesses.start(3, List.of("cluster.backup-count=2"));
+        // Two of three nodes are a quorum, but a write needs three of four replicas, so the routes cannot be read.
+        try (ClusterProcesses cluster = ClusterProcesses.start(3, List.of("cluster.backup-count=3"));
                 Probe probe = cluster.probe(0, Mqtt.V5)) {
             Wire session =
                     probe.accepted(probe.connect("kept").persistent(), false).subscribe(probe.topic("#"), 1);
