@@ -452,7 +452,7 @@ final class Shard implements ShardLifecycle {
     }
 
     OperatorChanges changes() {
-        return new OperatorChanges(loop, status, limits, lanes, retainedReads, moves, clients(), tenants);
+        return new OperatorChanges(loop, clock, status, limits, lanes, retainedReads, moves, clients(), tenants);
     }
 
     private BucketQueries queries() {

@@ -3,8 +3,10 @@ package io.covey.broker.operator;
 import io.covey.broker.lane.Lane;
 import io.covey.broker.lane.Lanes;
 import io.covey.broker.retained.RetainedReads;
+import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.runtime.ShardLimits;
 import io.covey.broker.runtime.ShardStatus;
+import io.covey.broker.subscribe.ShardSubscriptions;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
@@ -16,16 +18,20 @@ import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.SubscriptionRequest;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.Subscription;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Subscribes or unsubscribes an offline session at an operator's request. As with a SUBSCRIBE, it completes when all
- * nodes know the subscription and the retained messages are queued. These fill at most a quarter of the queue, to leave
- * space for other messages. A Shared Subscription takes effect when the client next connects and joins the group.
- * Confined to the shard's event loop.
+ * nodes know the subscription and the retained messages are queued. If memory is exhausted, they fill a quarter of the
+ * queue, or the request times out, the session's next connection gets the rest through a {@link Result.RetainedCursor}.
+ * A Shared Subscription takes effect when the client next connects and joins the group. Confined to the shard's event
+ * loop.
  */
 final class OfflineSubscriptionChange {
     /** The maximum number of concurrent reads of retained messages. */
@@ -34,6 +40,7 @@ final class OfflineSubscriptionChange {
     private static final int[] NO_IDS = {};
 
     private final EventLoop loop;
+    private final ShardClock clock;
     private final ShardStatus status;
     private final ShardLimits limits;
     private final Lanes lanes;
@@ -43,14 +50,36 @@ final class OfflineSubscriptionChange {
     private final SubscriptionChange change;
     private final Consumer<@Nullable ReasonCode> done;
     private boolean answered;
-    private boolean wantsRetained;
-    private boolean full;
+    private boolean withCursor;
+    private boolean readsRetained;
+    private boolean searching;
+    /** The time from which every node queues the live messages of the subscription. */
+    private long liveMillis;
+
     private int nextPartition;
     private int endPartition;
+    /** The number of partitions with a read in flight or a waiting chunk. */
     private int reading;
+
+    /** Only the first is in flight, because a later chunk's cursor would pass a rejected one. */
+    private final ArrayDeque<Chunk> chunks = new ArrayDeque<>();
+
+    /** The last queued topic of each partition. */
+    private Map<Integer, String> lastTopics = Map.of();
+
+    /**
+     * The messages of one page.
+     *
+     * @param next where the partition's next page begins, or null after the last
+     */
+    private record Chunk(
+            int partition,
+            List<Command.EnqueueRetained.Item> items,
+            @Nullable String next) {}
 
     OfflineSubscriptionChange(
             EventLoop loop,
+            ShardClock clock,
             ShardStatus status,
             ShardLimits limits,
             Lanes lanes,
@@ -60,6 +89,7 @@ final class OfflineSubscriptionChange {
             SubscriptionChange change,
             Consumer<@Nullable ReasonCode> done) {
         this.loop = loop;
+        this.clock = clock;
         this.status = status;
         this.limits = limits;
         this.lanes = lanes;
@@ -75,10 +105,11 @@ final class OfflineSubscriptionChange {
             report(null);
             return;
         }
-        loop.schedule(1_000L * ClientSearch.MILLIS_MAX, () -> report(null));
+        loop.schedule(1_000L * ClientSearch.MILLIS_MAX, this::interrupt);
+        withCursor = ShardSubscriptions.keepsCursors(status, clientId);
         Command command = change.removes()
                 ? new Command.Unsubscribe(clientId, epoch, List.of(filter()))
-                : new Command.Subscribe(clientId, epoch, List.of(subscription()));
+                : new Command.Subscribe(clientId, epoch, List.of(subscription()), withCursor);
         lane().submit(command, true, new Lane.RouteWaiter(this::stored, this::live));
     }
 
@@ -119,8 +150,8 @@ final class OfflineSubscriptionChange {
             }
             report(changed.existed().get(0) ? ReasonCode.SUCCESS : ReasonCode.NO_SUBSCRIPTION_EXISTED);
         } else {
-            int handling = change.request().retainHandling();
-            wantsRetained = handling == 0 || handling == 1 && !changed.existed().get(0);
+            readsRetained = Result.RetainedCursor.isNeeded(
+                    subscription(), changed.existed().get(0));
         }
     }
 
@@ -128,26 +159,40 @@ final class OfflineSubscriptionChange {
         if (answered) {
             return;
         }
-        if (wantsRetained && change.request().qos() != QoS.AT_MOST_ONCE && !TopicFilters.isShared(filter())) {
-            boolean all = TopicFilters.hasWildcard(filter());
-            nextPartition = all ? 0 : lanes.partitionOfTopic(filter());
-            endPartition = all ? lanes.count() : nextPartition + 1;
+        if (!readsRetained) {
+            report(granted());
+            return;
         }
+        searching = true;
+        liveMillis = clock.notBeforeArrivedMillis();
+        boolean all = TopicFilters.hasWildcard(filter());
+        nextPartition = all ? 0 : lanes.partitionOfTopic(filter());
+        endPartition = all ? lanes.count() : nextPartition + 1;
         readOn();
     }
 
+    private ReasonCode granted() {
+        return ReasonCode.granted(change.request().qos());
+    }
+
     private void readOn() {
-        while (!full && reading < READS_MAX && nextPartition < endPartition) {
+        while (reading < READS_MAX && nextPartition < endPartition) {
+            reading++;
             read(nextPartition++, "");
         }
         if (reading == 0) {
-            report(ReasonCode.granted(change.request().qos()));
+            if (withCursor) {
+                lane().submit(new Command.FinishRetained(clientId, epoch, List.of(filter())), false, _ -> {});
+            }
+            report(granted());
         }
     }
 
     private void read(int partition, String after) {
-        reading++;
         retainedReads.read(partition, filter(), after, page -> {
+            if (answered) {
+                return;
+            }
             List<Command.EnqueueRetained.Item> items = new ArrayList<>();
             for (Message message : page.messages()) {
                 QoS qos = message.qos().min(change.request().qos());
@@ -155,38 +200,73 @@ final class OfflineSubscriptionChange {
                     items.add(new Command.EnqueueRetained.Item(message, qos, true, NO_IDS, true));
                 }
             }
-            Runnable next = () -> {
-                reading--;
-                if (page.more() && !full) {
-                    read(partition, page.after());
-                } else {
-                    readOn();
-                }
-            };
-            if (items.isEmpty() || answered) {
-                next.run();
+            Chunk chunk = new Chunk(partition, items, page.more() ? page.after() : null);
+            if (items.isEmpty()) {
+                readAfter(chunk);
             } else {
-                lane().submit(
-                                new Command.EnqueueRetained(clientId, epoch, items),
-                                true,
-                                result -> queued(result, next));
+                chunks.add(chunk);
+                if (chunks.size() == 1) {
+                    enqueue(chunk);
+                }
             }
         });
     }
 
-    private void queued(Result result, Runnable next) {
-        if (result instanceof Result.Dispatched handed) {
-            full = handed.waiting() > limits.queueLimits().messagesMax() / 4;
-            next.run();
+    private void readAfter(Chunk chunk) {
+        if (chunk.next != null) {
+            read(chunk.partition, chunk.next);
         } else {
-            report(null);
+            reading--;
+            readOn();
         }
+    }
+
+    private void enqueue(Chunk chunk) {
+        Map<Integer, String> advanced = new TreeMap<>(lastTopics);
+        advanced.put(chunk.partition, chunk.items.getLast().message().topic());
+        lane().submit(enqueueCommand(chunk.items, advanced), true, result -> enqueued(result, advanced));
+    }
+
+    private Command enqueueCommand(List<Command.EnqueueRetained.Item> items, Map<Integer, String> position) {
+        return new Command.EnqueueRetained(
+                clientId,
+                epoch,
+                items,
+                withCursor
+                        ? List.of(new Result.RetainedCursor(filter(), liveMillis, List.copyOf(position.values())))
+                        : List.of());
+    }
+
+    private void enqueued(Result result, Map<Integer, String> advanced) {
+        if (answered) {
+            return;
+        }
+        if (result instanceof Result.QuotaExceeded) {
+            // Records liveMillis, so that the next connection skips the values that are queued as live messages.
+            lane().submit(enqueueCommand(List.of(), lastTopics), true, _ -> interrupt());
+        } else if (!(result instanceof Result.Dispatched dispatched)) {
+            interrupt(); // a later connection has the session
+        } else if (dispatched.waiting() > limits.queueLimits().messagesMax() / 4) {
+            report(granted());
+        } else {
+            lastTopics = advanced;
+            Chunk queued = chunks.remove();
+            if (!chunks.isEmpty()) {
+                enqueue(chunks.element());
+            }
+            readAfter(queued);
+        }
+    }
+
+    /** Stops early. A search with a cursor succeeds, because the next connection continues it and a retry would not. */
+    private void interrupt() {
+        report(searching && withCursor ? granted() : null);
     }
 
     private void report(@Nullable ReasonCode reason) {
         if (!answered) {
             answered = true;
-            full = true; // stops further reads
+            chunks.clear();
             done.accept(reason);
         }
     }

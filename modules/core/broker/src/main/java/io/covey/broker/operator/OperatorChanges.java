@@ -3,6 +3,7 @@ package io.covey.broker.operator;
 import io.covey.broker.delivery.MoveDelivery;
 import io.covey.broker.lane.Lanes;
 import io.covey.broker.retained.RetainedReads;
+import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.runtime.ShardLimits;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.tenant.ShardTenants;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Prepares sessions, changes subscriptions and moves queues at an operator's request. Confined to the shard's event loop. */
 public final class OperatorChanges {
     private final EventLoop loop;
+    private final ShardClock clock;
     private final ShardStatus status;
     private final ShardLimits limits;
     private final Lanes lanes;
@@ -28,6 +30,7 @@ public final class OperatorChanges {
 
     public OperatorChanges(
             EventLoop loop,
+            ShardClock clock,
             ShardStatus status,
             ShardLimits limits,
             Lanes lanes,
@@ -36,6 +39,7 @@ public final class OperatorChanges {
             ClientSearch clients,
             ShardTenants tenants) {
         this.loop = loop;
+        this.clock = clock;
         this.status = status;
         this.limits = limits;
         this.lanes = lanes;
@@ -49,11 +53,11 @@ public final class OperatorChanges {
      * Changes a subscription of an offline session.
      *
      * @param epoch the epoch of the session's last connection
-     * @param done receives null if the client has reconnected meanwhile, or the bucket times out
+     * @param done receives null if the client has reconnected before the change was stored, or the bucket times out
      */
     public void offlineSubscription(
             String clientId, long epoch, SubscriptionChange change, Consumer<@Nullable ReasonCode> done) {
-        new OfflineSubscriptionChange(loop, status, limits, lanes, retainedReads, clientId, epoch, change, done)
+        new OfflineSubscriptionChange(loop, clock, status, limits, lanes, retainedReads, clientId, epoch, change, done)
                 .begin();
     }
 

@@ -117,9 +117,12 @@ public final class ShardSubscriptions {
 
     /** Returns whether a persistent session records how far its retained messages are queued. Only a client's does. */
     boolean keepsCursors(SubscribingClient connection) {
-        return connection.persistent()
-                && status.hasFormat(FormatVersion.RETAINED_CURSORS)
-                && SessionKind.of(connection.clientId()) == SessionKind.CLIENT;
+        return connection.persistent() && keepsCursors(status, connection.clientId());
+    }
+
+    /** Returns whether the persistent session with this client id can continue an interrupted retained search. */
+    public static boolean keepsCursors(ShardStatus status, String clientId) {
+        return status.hasFormat(FormatVersion.RETAINED_CURSORS) && SessionKind.of(clientId) == SessionKind.CLIENT;
     }
 
     void reportRejected(SubscribingClient connection, Subscription subscription) {
