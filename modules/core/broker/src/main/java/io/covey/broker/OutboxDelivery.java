@@ -3,6 +3,7 @@ package io.covey.broker;
 import io.covey.broker.delayed.DelayedPublisher;
 import io.covey.broker.delivery.HintRouter;
 import io.covey.broker.delivery.MoveDelivery;
+import io.covey.broker.delivery.UnfinishedFlowMonitor;
 import io.covey.broker.event.EventPublisher;
 import io.covey.broker.lane.Lane;
 import io.covey.broker.lane.Lanes;
@@ -205,9 +206,8 @@ final class OutboxDelivery {
         int[] pending = {watermarks.size()};
         for (Command.AdvanceWatermark watermark : watermarks) {
             String clientId = Objects.requireNonNull(Issuer.clientIdOf(watermark.source()));
-            lane(lanes.partitionOfClient(clientId)).submit(new Command.DescribeSession(clientId), true, result -> {
-                Result.SessionDescription session = ((Result.SessionDescribed) result).session();
-                if (session == null || session.receivedUnreleased() == 0) {
+            UnfinishedFlowMonitor.checkPublisher(lanes, clientId, finished -> {
+                if (finished) {
                     lane(key.partition).submit(watermark, false, advanced -> {});
                 }
                 if (--pending[0] == 0) {

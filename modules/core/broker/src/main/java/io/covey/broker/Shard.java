@@ -20,6 +20,7 @@ import io.covey.broker.delivery.Reconciler;
 import io.covey.broker.delivery.SlowConsumerThrottle;
 import io.covey.broker.delivery.SlowConsumers;
 import io.covey.broker.delivery.SystemTopics;
+import io.covey.broker.delivery.UnfinishedFlowMonitor;
 import io.covey.broker.event.ConnectionRecorder;
 import io.covey.broker.event.EventInterest;
 import io.covey.broker.event.EventPublisher;
@@ -230,7 +231,9 @@ final class Shard implements ShardLifecycle {
         this.channels = new Channels(self, loop, link, state, drops);
         this.registry = new ConnectionRegistry<>(lanes.count());
 
-        PublishDeduplicator recent = new PublishDeduplicator(memory::qos2BytesMax, memory::addConnectionBytes);
+        PublishDeduplicator recent = new UnfinishedFlowMonitor(
+                        loop, status, lanes, memory::qos2BytesMax, memory::addConnectionBytes)
+                .deduplicator();
         this.local = new LocalDelivery(subscriptions, recent);
         this.systemTopics = new SystemTopics(local);
         this.hints = new HintRouter(self, new Hints(loop, link), registry);

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
@@ -14,7 +15,8 @@ import java.util.function.LongSupplier;
  * shard's event loop.
  *
  * <p>Each publish carries the lowest number that may still be resent, and so does a marker after a publisher's last
- * PUBREL. A source with nothing left to resend is soon evicted. The others are kept until they exceed their memory.
+ * PUBREL. A source with nothing left to resend is soon evicted. The others are kept until they exceed their memory, or
+ * an {@link UnfinishedFlowMonitor} finds them finished.
  */
 public final class PublishDeduplicator {
     /** How many finished sources are kept, against an attempt that is still in flight. */
@@ -34,6 +36,7 @@ public final class PublishDeduplicator {
     private final LongConsumer charge;
     private long unfinishedBytes;
     private long chargedBytes;
+    private long ticks;
 
     /** The publishes of one source. */
     private static final class SourceRecord {
@@ -42,6 +45,8 @@ public final class PublishDeduplicator {
         private long floor;
         /** The lowest number above all that have arrived. */
         private long end;
+
+        private long usedAtTick;
 
         private SourceRecord(long incarnation) {
             this.incarnation = incarnation;
@@ -89,11 +94,41 @@ public final class PublishDeduplicator {
         if (seen.numbers.isEmpty()) {
             finished.put(source, seen);
         } else {
+            seen.usedAtTick = ticks;
             unfinished.put(source, seen);
             unfinishedBytes += bytesOf(source, seen);
         }
         evict();
         return !isNew;
+    }
+
+    boolean isCharged() {
+        return chargedBytes > 0;
+    }
+
+    /**
+     * Ages the unfinished sources, and visits the oldest that are unused. Those count as used again.
+     *
+     * @param unused receives a source, and a task that finishes the publishes that it has recorded so far
+     */
+    void tick(int unusedTicks, int visitsMax, BiConsumer<String, Runnable> unused) {
+        ticks++;
+        for (int i = 0; i < visitsMax && !unfinished.isEmpty(); i++) {
+            String source = unfinished.firstEntry().getKey();
+            SourceRecord seen = unfinished.firstEntry().getValue();
+            if (ticks - seen.usedAtTick < unusedTicks) {
+                return;
+            }
+            seen.usedAtTick = ticks;
+            unfinished.putLast(source, seen);
+            DeduplicationId marker = new DeduplicationId(source, seen.incarnation, seen.end - 1, seen.end);
+            unused.accept(source, () -> {
+                SourceRecord current = unfinished.get(source);
+                if (current != null && current.incarnation == marker.incarnation()) {
+                    isDuplicate(marker);
+                }
+            });
+        }
     }
 
     private void evict() {
