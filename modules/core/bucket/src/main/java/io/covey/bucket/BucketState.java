@@ -152,7 +152,7 @@ public final class BucketState {
         memoryAccount.setHistoryTrim(groups.histories()::free);
         probe = new QueueProbe(memoryAccount, index, sessions, groups);
         maintenance = new SessionMaintenance(memoryAccount, sessions, eviction);
-        queries = new OperatorQueries(sessions);
+        queries = new OperatorQueries(memoryAccount, sessions);
         moves = new QueueMoves(memoryAccount, spillIndex, sessions, outbox, appendOrigins);
         delayed = new DelayedStore(memoryAccount, outbox, appendOrigins, retained::checkDelayed);
         imports = new Imports(memoryAccount, sessions, connections, retained, delayed);

@@ -148,7 +148,10 @@ public final class DeadLetterQueue {
                     return command(new MaintenanceCommand.PurgeOldest(id, max, untilMillis));
                 })
                 .thenApply(result -> {
-                    long purged = ((Result.MessagesDropped) result).messages();
+                    if (!(result instanceof Result.MessagesDropped dropped)) {
+                        throw new DeadLetterException("the queue is being moved; retry when the move has finished");
+                    }
+                    long purged = dropped.messages();
                     if (purged > 0) {
                         LOG.info("dead letters purged; queue={} count={}", id, purged);
                     }

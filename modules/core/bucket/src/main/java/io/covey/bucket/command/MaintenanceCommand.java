@@ -242,7 +242,8 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
 
     /**
      * Removes unsent messages from a session's queue. Shared Subscription messages stay, since another member could
-     * receive them. Returns {@link Result.MessagesDropped} or {@link Result.QueueOnDisk}.
+     * receive them. Returns {@link Result.MessagesDropped}, {@link Result.QueueOnDisk}, or {@link Result.Fenced} while a
+     * step of a move is in flight.
      *
      * @param fingerprints one {@link #fingerprint} per message to remove, or an empty list to remove all waiting
      *     messages
@@ -556,7 +557,7 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
     /**
      * Removes up to {@code max} of the oldest messages that {@link PurgeQueue} would remove, and stops at the first one
      * that was published after {@code untilMillis}. It removes only what is in memory, so the sender repeats it until
-     * the count is 0. Returns {@link Result.MessagesDropped} or {@link Result.QueueOnDisk}.
+     * the count is 0. It has the results of {@link PurgeQueue}.
      */
     record PurgeOldest(String clientId, long max, long untilMillis) implements MaintenanceCommand {
         @Override

@@ -33,6 +33,9 @@ public final class FormatVersion {
     /** A purge can end at the messages that its preview has counted, and operators can page queues and read delayed payloads. */
     public static final int BOUNDED_PURGES = 15;
 
+    /** A queue rejects a purge while a step of a move is in flight. */
+    public static final int FENCED_PURGES = 15;
+
     /** A session that moves into a tenant keeps the Packet Identifiers of its unfinished QoS 2 flows. */
     public static final int ADOPTED_FLOWS = 15;
 

@@ -1,8 +1,11 @@
 package io.covey.bucket.query;
 
+import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.bucket.numbering.MessageFingerprint;
@@ -25,9 +28,11 @@ public final class OperatorQueries {
     /** Jobs are often large, and an operator needs all causes. This applies to the dead letters in memory. */
     private static final int DEAD_LETTER_BYTES_MAX = 8 << 20;
 
+    private final MemoryAccount memoryAccount;
     private final SessionTable sessions;
 
-    public OperatorQueries(SessionTable sessions) {
+    public OperatorQueries(MemoryAccount memoryAccount, SessionTable sessions) {
+        this.memoryAccount = memoryAccount;
         this.sessions = sessions;
     }
 
@@ -75,6 +80,9 @@ public final class OperatorQueries {
         if (session == null || durable == null) {
             return new Result.MessagesDropped(0);
         }
+        if (hasStepInFlight(durable)) {
+            return EmptyResults.FENCED;
+        }
         DurableState store = sessions.withheld().storeOf(durable);
         if (store != null) {
             Result withheld =
@@ -91,6 +99,15 @@ public final class OperatorQueries {
         queue.drops().reportPurged(removed);
         sessions.reschedule(session);
         return new Result.MessagesDropped(removed);
+    }
+
+    /** Returns whether a move has taken messages that a purge would miss. They return if the target rejects them. */
+    private boolean hasStepInFlight(DurableState durable) {
+        if (!memoryAccount.hasFormat(FormatVersion.FENCED_PURGES)) {
+            return false;
+        }
+        DurableState store = sessions.withheld().storeOf(durable);
+        return durable.session().isMoving() || (store != null && store.session().isMoving());
     }
 
     /** Returns whether the head has a message for each fingerprint. */
@@ -122,6 +139,9 @@ public final class OperatorQueries {
         Map<Long, Integer> wanted = new HashMap<>();
         remove.fingerprints().forEach(each -> wanted.merge(each, 1, Integer::sum));
         boolean all = remove.fingerprints().isEmpty();
+        if (all && hasStepInFlight(durable)) {
+            return EmptyResults.FENCED;
+        }
         Backlog backlog = durable.queue().backlog();
         if (PinnedHead.isShort(backlog)
                 && !isInHead(wanted, backlog)

@@ -21,6 +21,8 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @NullMarked
 class QueueMovesTest {
@@ -59,6 +61,22 @@ class QueueMovesTest {
 
         assertThat(append(step)).isInstanceOf(Result.QuotaExceeded.class);
         assertThat(target.describe("to").queue().messages()).isZero();
+    }
+
+    /** A purge that succeeded would be followed by the messages of a rejected step. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPurgeIsRejectedWhileAStepIsInFlight(boolean bounded) {
+        source.close("from", fill(source, "1", "2", "3"));
+        OutboxEntry step = start(source, 2);
+        Command purge = bounded
+                ? new MaintenanceCommand.PurgeOldest("from", 3, Long.MAX_VALUE)
+                : new MaintenanceCommand.PurgeQueue("from", List.of());
+
+        assertThat(source.answer(purge)).isInstanceOf(Result.Fenced.class);
+
+        source.run(new MaintenanceCommand.FinishMove(step.number(), false));
+        assertThat(source.answer(purge)).isEqualTo(new Result.MessagesDropped(3));
     }
 
     @Test

@@ -331,6 +331,8 @@ final class ClientActions {
                         result -> own.runOnContext(back -> {
                             if (result instanceof Result.MessagesDropped dropped) {
                                 purged.complete((long) dropped.messages());
+                            } else if (result instanceof Result.Fenced) {
+                                purged.fail("the queue is being moved; retry when the move has finished");
                             } else {
                                 purged.fail(NO_RESPONSE);
                             }
