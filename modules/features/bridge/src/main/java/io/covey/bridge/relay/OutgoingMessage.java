@@ -35,6 +35,9 @@ final class OutgoingMessage {
     /** Whether the remote broker has rejected the message temporarily on this connection. */
     boolean rejected;
 
+    /** Whether the remote broker has accepted a later message of the same topic before its first response to this one. */
+    boolean skipped;
+
     /** How often the remote broker has rejected the message with an unspecific error. */
     int unspecifiedErrors;
 

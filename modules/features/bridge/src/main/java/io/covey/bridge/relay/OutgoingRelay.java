@@ -83,6 +83,9 @@ final class OutgoingRelay implements RepairSender {
     private int repairs;
     private long transfers;
     private long newestAccepted = -1;
+    /** Whether a message before the newest accepted one may still lack its first response. */
+    private boolean hasGap;
+
     private long heldBytes;
     private int newestPacketId;
     private int repairIds;
@@ -407,6 +410,9 @@ final class OutgoingRelay implements RepairSender {
 
     private void accepted(OutgoingMessage transfer) {
         progressed = true;
+        if (hasGap || transfer.number != newestAccepted + 1) {
+            markSkipped(transfer);
+        }
         newestAccepted = Math.max(newestAccepted, transfer.number);
         context.events.copied(true);
         if (throttle.isSerial()) {
@@ -435,9 +441,24 @@ final class OutgoingRelay implements RepairSender {
         }
     }
 
-    /** Returns whether the remote broker has accepted a later message before its first response to this one. */
-    private boolean wasSkipped(OutgoingMessage transfer) {
-        return !transfer.rejected && transfer.number < newestAccepted;
+    /** Marks the earlier messages of an accepted one's topic that lack their first response. */
+    private void markSkipped(OutgoingMessage later) {
+        long newest = Math.max(newestAccepted, later.number);
+        hasGap = false;
+        for (OutgoingMessage earlier : inFlight.values()) {
+            if (earlier.rejected || earlier.received) {
+                continue;
+            }
+            if (earlier.number > newest) {
+                return; // first attempts are sent in order
+            }
+            hasGap = true;
+            earlier.skipped |= earlier.number < later.number && earlier.hasTopicOf(later);
+        }
+    }
+
+    private static boolean wasSkipped(OutgoingMessage transfer) {
+        return transfer.skipped && !transfer.rejected;
     }
 
     /** Reports the messages in flight that later ones have overtaken, which the next connection cannot know. */

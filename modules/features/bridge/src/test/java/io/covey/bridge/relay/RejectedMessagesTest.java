@@ -178,6 +178,17 @@ class RejectedMessagesTest {
         assertThat(model.possiblyReordered).isEqualTo(1);
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"V3_1_1", "V5"})
+    void overtakingAnIgnoredMessageOfAnotherTopicIsNoReordering(ProtocolVersion version) {
+        model.version = version;
+        sendTwoAtFullSpeed("x/b", ModelRemote.IGNORE, false);
+        model.time.pass(90);
+
+        assertThat(remote.payloads()).endsWith("new", "old");
+        assertThat(model.reordered + model.possiblyReordered).isZero();
+    }
+
     @Test
     void theRateLimitAvoidsRejections() {
         model.limits = new BridgeSettings.Limits(0, QoS.EXACTLY_ONCE, 100, 0, 30);
