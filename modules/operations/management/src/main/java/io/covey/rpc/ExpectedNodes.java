@@ -1,29 +1,25 @@
 package io.covey.rpc;
 
-import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntSupplier;
-import java.util.function.Supplier;
 
 /**
  * Names the nodes that belong to the cluster but are down. They are not members, so a broadcast neither reaches them
- * nor times out on them. Confined to the management event loop, except for {@link #describe}.
+ * nor times out on them. Thread-safe.
  */
 public final class ExpectedNodes {
     /** The placeholder for a node that no running node has seen and that {@code cluster.members} does not identify. */
     public static final String UNKNOWN = "(name unknown)";
 
-    private static final int POLL_MILLIS = 500;
-
     private final String address;
     private final List<String> configured;
     private final IntSupplier expected;
 
-    /** The nodes that have been members since the cluster was last complete. */
-    private volatile List<String> peers = List.of();
+    private List<String> members = List.of();
+    private List<String> known = List.of();
 
     /**
      * @param address host and port at which other nodes reach this one
@@ -36,29 +32,27 @@ public final class ExpectedNodes {
         this.expected = expected;
     }
 
-    /** Starts polling the names of the members. {@code members} returns their incarnations. */
-    public void follow(Vertx vertx, ClusterRpc clusterRpc, Supplier<List<Long>> members) {
+    /** Makes every response of this node carry its {@link #describe description}. */
+    public void attach(ClusterRpc clusterRpc) {
         clusterRpc.describeAs(() -> describe(clusterRpc.nodeName()));
-        vertx.setPeriodic(
-                POLL_MILLIS,
-                timer -> update(members.get().stream()
-                        .filter(clusterRpc::hasResponded)
-                        .map(clusterRpc::name)
-                        .toList()));
     }
 
-    /** Records the names of the current members. */
-    public void update(List<String> members) {
-        Set<String> known = new TreeSet<>(members);
-        if (members.size() < expected.getAsInt()) { // a complete cluster forgets drained nodes
-            known.addAll(peers);
-        }
-        peers = List.copyOf(known);
+    /** Records the names of the members after each membership change. */
+    public synchronized void update(List<String> current) {
+        Set<String> all = new TreeSet<>(peers());
+        all.addAll(current);
+        known = List.copyOf(all);
+        members = List.copyOf(new TreeSet<>(current));
+    }
+
+    /** Returns the nodes that have been members since the cluster was last complete, which forgets drained nodes. */
+    private synchronized List<String> peers() {
+        return members.size() < expected.getAsInt() ? known : members;
     }
 
     /** Returns what {@link #down} needs from this node: the requesting one may have started after a peer went down. */
     public RpcResult.Sender describe(String nodeName) {
-        return new RpcResult.Sender(nodeName, address, peers);
+        return new RpcResult.Sender(nodeName, address, peers());
     }
 
     /** Returns the nodes that a broadcast has left out: by name, else by address, else as {@link #UNKNOWN}. */
@@ -69,7 +63,7 @@ public final class ExpectedNodes {
         if (count <= 0) {
             return List.of();
         }
-        Set<String> names = new TreeSet<>(peers);
+        Set<String> names = new TreeSet<>(peers());
         List<String> addresses = new ArrayList<>(configured);
         for (RpcResult.Response<?> response : answers.responses()) {
             names.addAll(response.sender().peers());

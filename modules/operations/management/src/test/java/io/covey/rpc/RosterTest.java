@@ -43,6 +43,17 @@ class RosterTest {
     }
 
     @Test
+    void aDrainedNodeIsForgottenIfTheClusterSizeShrinksAfterItHasLeft() {
+        expected = 4;
+        a.update(List.of("a", "b", "c", "drained"));
+        a.update(List.of("a", "b", "c"));
+        expected = 3;
+        a.update(List.of("a", "b"));
+
+        assertThat(a.down(ofAAndB())).containsExactly("c");
+    }
+
+    @Test
     void aDrainedNodeIsForgotten() {
         a.update(List.of("a", "b", "c", "drained"));
         a.update(List.of("a", "b", "c"));

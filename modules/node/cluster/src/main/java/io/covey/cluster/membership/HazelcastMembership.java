@@ -217,10 +217,7 @@ public final class HazelcastMembership implements MembershipListener, MigrationL
 
     /** Returns the node name of an incarnation for a log line, or its number if that is unknown. Thread-safe. */
     public String nameOf(long incarnation) {
-        String id = nodeIdOf(incarnation);
-        return id == null
-                ? names.getOrDefault(incarnation, Long.toString(incarnation))
-                : MemberNames.ofNodeId(hazelcast, id);
+        return names.getOrDefault(incarnation, Long.toString(incarnation));
     }
 
     /** Returns the node ids of all members at the last poll, by incarnation. Thread-safe. */

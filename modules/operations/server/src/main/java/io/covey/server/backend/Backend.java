@@ -22,6 +22,7 @@ import io.covey.storage.log.DiskJournal;
 import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +71,9 @@ public interface Backend {
      * @param cluster the reloaded settings, whose secret and certificate apply too; null for a standalone node
      */
     void reconfigure(int formatLimit, @Nullable ClusterSettings cluster);
+
+    /** Sends the listener the names of the members, now and after each change, on any thread. It must not block. */
+    default void watchMembers(Consumer<List<String>> listener) {}
 
     /** Returns the name of a member, or its incarnation number if the name is unknown. Thread-safe. */
     default String nameOf(long incarnation) {

@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,6 +57,7 @@ public final class ClusterBackend implements Backend {
     private final ClusterSettings cluster;
     private final BucketMemoryTracker load;
     private final BrokerMetrics metrics;
+    private final MemberNameFeed memberNames = new MemberNameFeed();
     private volatile @Nullable NodeStorage storage;
     private volatile @Nullable ClusterNode member;
     private volatile @Nullable ClusterSettings reloaded;
@@ -221,6 +223,11 @@ public final class ClusterBackend implements Backend {
     }
 
     @Override
+    public void watchMembers(Consumer<List<String>> listener) {
+        memberNames.subscribe(listener);
+    }
+
+    @Override
     public int underReplicatedPartitions() {
         ClusterNode running = member;
         return running == null ? 0 : running.underReplicatedPartitions();
@@ -264,7 +271,7 @@ public final class ClusterBackend implements Backend {
      * Forwards cluster events to one incarnation of the node, and starts it once the buckets exist. Messages arrive on
      * any thread; all other events arrive on a single thread.
      */
-    private static final class EventForwarder implements ClusterListener {
+    private final class EventForwarder implements ClusterListener {
         private final Node node;
         private @Nullable MembershipView newest;
         private boolean started;
@@ -287,6 +294,8 @@ public final class ClusterBackend implements Backend {
         @Override
         public void members(MembershipView view) {
             newest = view;
+            memberNames.publish(
+                    view.nodes().stream().map(ClusterBackend.this::nameOf).toList());
             if (started) {
                 node.members(view);
             }

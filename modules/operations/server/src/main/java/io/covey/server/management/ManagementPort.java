@@ -477,7 +477,8 @@ public final class ManagementPort {
                 configuration.get(ClusterKeys.HOST) + ":" + configuration.text(ClusterKeys.PORT),
                 clustered ? configuration.get(ClusterKeys.MEMBERS) : List.of(),
                 () -> node.membersExpected() > 0 ? node.membersExpected() : configured);
-        roster.follow(vertx, rpc, node::nodes);
+        roster.attach(rpc);
+        backend.watchMembers(roster::update);
         return roster;
     }
 

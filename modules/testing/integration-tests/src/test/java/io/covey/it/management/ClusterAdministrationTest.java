@@ -74,7 +74,6 @@ class ClusterAdministrationTest {
     @Tag("faults")
     void aNodeThatWasDownAppliesAllChangesBeforeItAcceptsAClient() throws Exception {
         String file = Files.readString(passwords);
-        awaitNodeNames();
         cluster.node(2).kill();
         Waiting.until(
                 "the dead node is removed",
@@ -114,13 +113,6 @@ class ClusterAdministrationTest {
         try (Probe probe = cluster.probe(2, Mqtt.V5)) {
             probe.accepted(as(probe, "back", "leaver")).subscribe("a", 0).subscribe("b", 0);
         }
-    }
-
-    /** Lets the first node record its peers. It does so every 500 ms, and reports an unrecorded peer by its address. */
-    private static void awaitNodeNames() throws IOException, InterruptedException {
-        cluster.node(0).get("/api/v1/nodes"); // a peer is recorded only after it has responded
-        Thread.sleep(1_000);
-        cluster.node(0).get("/api/v1/nodes"); // follows the overdue poll on the same event loop
     }
 
     private static void assertApplied(int node) throws IOException {
