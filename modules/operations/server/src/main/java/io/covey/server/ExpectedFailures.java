@@ -78,6 +78,15 @@ public final class ExpectedFailures extends TurboFilter {
     private static final Pattern PARTITION_LOST =
             Pattern.compile("partitionId=\\d+ is completely lost!|Assigning new owners for \\d+ LOST partitions!");
 
+    /**
+     * Hazelcast's warnings about the steps of a graceful stop, which Covey logs as a departure. A leaving node is a lite
+     * member. The warning about a member with data remains, because that one has failed.
+     */
+    private static final Pattern DEPARTURE = Pattern.compile(" lite is suspected to be dead for reason: No connection$"
+            + "|Mastership of \\S+ is accepted\\."
+            + "| requested our partition table but it's not the master known by migration system\\."
+            + "|Following unknown addresses are found in partition table ");
+
     private record KnownFailure(String logger, Predicate<Throwable> failure) {}
 
     private static boolean isThrownIn(Throwable failure, String className) {
@@ -100,7 +109,9 @@ public final class ExpectedFailures extends TurboFilter {
             @Nullable Throwable failure) {
         if (!level.isGreaterOrEqual(Level.WARN)
                 || !(failure == null
-                        ? isPartitionLost(logger.getName(), format) || isRetry(logger.getName(), format)
+                        ? isPartitionLost(logger.getName(), format)
+                                || isRetry(logger.getName(), format)
+                                || isDeparture(logger.getName(), format)
                         : isExpected(logger.getName(), failure))) {
             return FilterReply.NEUTRAL;
         }
@@ -111,6 +122,12 @@ public final class ExpectedFailures extends TurboFilter {
     /** Hazelcast logs each retry, twice a second, while a partition has no owner. The health verdict names the cause. */
     private static boolean isRetry(String logger, @Nullable String message) {
         return message != null && logger.startsWith("com.hazelcast.") && message.startsWith("Retrying invocation");
+    }
+
+    private static boolean isDeparture(String logger, @Nullable String message) {
+        return message != null
+                && logger.startsWith("com.hazelcast.internal.")
+                && DEPARTURE.matcher(message).find();
     }
 
     private static boolean isPartitionLost(String logger, @Nullable String message) {

@@ -77,6 +77,25 @@ class ExpectedFailuresTest {
     }
 
     @Test
+    void aGracefulStopIsNoWarningButTheLossOfADataMemberIs() {
+        String membership = "com.hazelcast.internal.cluster.impl.MembershipManager";
+        String member = "Member [127.0.0.1]:1 - 3d8556d1-20aa-4936-8499-f1e8fea7ab2d";
+        String failed = member + " is suspected to be dead for reason: No connection";
+        String excluded = member + " lite is suspected to be dead for reason: a degraded node is excluded";
+        log.getLogger(membership).warn(member + " lite is suspected to be dead for reason: No connection");
+        log.getLogger("com.hazelcast.internal.cluster.ClusterService")
+                .warn("Mastership of [127.0.0.1]:2 is accepted. Response: MembersView{version=11}");
+        log.getLogger("com.hazelcast.internal.partition.operation.FetchPartitionStateOperation")
+                .warn("[127.0.0.1]:2 requested our partition table but it's not the master known by migration system.");
+        log.getLogger("com.hazelcast.internal.partition.InternalPartitionService")
+                .warn("Following unknown addresses are found in partition table sent from master[[127.0.0.1]:2].");
+        log.getLogger(membership).warn(failed);
+        log.getLogger(membership).warn(excluded);
+
+        assertThat(told.list).extracting(ILoggingEvent::getMessage).containsExactly(failed, excluded);
+    }
+
+    @Test
     void aRequestThatShutdownFailsTwiceIsNotLogged() {
         String logger = "com.hazelcast.spi.impl.operationservice.impl.Invocation";
         String twice = "Future.complete(Object) on completed future. Request: Invocation{}, offered value: ";
