@@ -473,7 +473,12 @@ public final class Bucket {
 
     /** Returns how many of {@link BucketStatistics#bytes} are large payloads that this bucket counts more than once. */
     public long duplicateBytes() {
-        return largePayloadBytes() - state.memoryAccount().payloads().distinctBytes();
+        return largePayloadBytes() - distinctPayloadBytes();
+    }
+
+    /** Returns the size of the large payloads, with each counted once. */
+    public long distinctPayloadBytes() {
+        return state.memoryAccount().payloads().distinctBytes();
     }
 
     /**

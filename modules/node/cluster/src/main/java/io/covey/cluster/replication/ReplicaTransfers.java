@@ -126,7 +126,7 @@ public final class ReplicaTransfers {
     }
 
     private boolean hasManyPayloads(Bucket bucket) {
-        return bucket.largePayloadBytes() - bucket.duplicateBytes() > payloadBytesMax;
+        return bucket.distinctPayloadBytes() > payloadBytesMax;
     }
 
     /** Encodes a whole bucket. Call it on the partition thread, or while no batch can run. */

@@ -72,7 +72,7 @@ public final class NamedPayloads {
     /** Encodes a bucket. On the partition's thread, or while no batch may run. */
     public SplicedBytes encode(Bucket bucket) {
         List<byte[]> payloads = new ArrayList<>();
-        SplicedBytes snapshot = bucket.largePayloadBytes() - bucket.duplicateBytes() <= inlineBytesMax
+        SplicedBytes snapshot = bucket.distinctPayloadBytes() <= inlineBytesMax
                 ? bucket.snapshot()
                 : bucket.snapshot(new PayloadReferences(payloads));
         offered.values().removeIf(reference -> reference.refersTo(null));
