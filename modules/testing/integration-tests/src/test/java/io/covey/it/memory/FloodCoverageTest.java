@@ -37,6 +37,8 @@ class FloodCoverageTest {
             "TrackedDeliveries",
             "the session's messages in flight, which its bucket accounts for",
             "WithheldDeliveries",
+            "one chunk of a RetainedSearch, while its command is in a lane",
+            "SubscribeFlow",
             "the queue of the transient session",
             "QueuedGroupMessages",
             "the window of each bridge or replay",
