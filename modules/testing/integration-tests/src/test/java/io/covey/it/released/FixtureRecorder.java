@@ -52,6 +52,7 @@ final class FixtureRecorder {
             recorder.recordQueues(NodeProcess.newData("queues"));
             recorder.recordFleet(NodeProcess.newData("fleet"));
             recorder.recordOutcomes(NodeProcess.newData("outcomes"));
+            recorder.recordOwners(NodeProcess.newData("owners"));
             recorder.recordNames();
         } finally {
             recorder.nodes.kill();
@@ -208,6 +209,24 @@ final class FixtureRecorder {
         killAndArchive(directory, OutcomesFixture.ARCHIVE);
     }
 
+    private void recordOwners(Path directory) throws IOException, InterruptedException {
+        new OwnersFixture(nodes, directory).store();
+        killAndArchive(directory, OwnersFixture.ARCHIVE);
+    }
+
+    /** Writes to the log until every bucket has a new snapshot, and the first segment is deleted. */
+    static void compactLog(Probe probe, Path directory) throws IOException, InterruptedException {
+        Path first = directory.resolve("data/log-0000000000000000.seg");
+        assertThat(first).exists();
+        String payload = "x".repeat(500_000);
+        Wire filler = probe.accepted(durable("filler"), false).subscribe("filler", 1);
+        for (int n = 0; n < 150; n++) {
+            filler.publish("filler", payload, 1).receive("filler", payload);
+        }
+        filler.disconnect();
+        Waiting.until("the log is compacted", () -> Files.notExists(first));
+    }
+
     private static ConnectBytes connect(String[] client) {
         return client[2].equals("5") ? durable(client[1]) : new ConnectBytes(Mqtt.V311, client[1]).resume();
     }
@@ -216,8 +235,11 @@ final class FixtureRecorder {
         return new ConnectBytes(Mqtt.V5, clientId).resume().with(Prop.sessionExpiry(NEVER_EXPIRES));
     }
 
-    static void assertAccepted(String response) {
-        assertThat(new JsonObject(response).getMap()).doesNotContainKey("error");
+    /** Parses the body of a REST response, and fails if it reports an error. */
+    static JsonObject assertAccepted(String response) {
+        JsonObject body = new JsonObject(response);
+        assertThat(body.getMap()).doesNotContainKey("error");
+        return body;
     }
 
     private void killAndArchive(Path directory, String archive) throws IOException, InterruptedException {

@@ -33,7 +33,7 @@ final class FleetFixture {
     private static final int USERS = 10_050;
 
     /** The password "example", in Mosquitto's SHA-512 format. */
-    private static final String HASH =
+    static final String HASH =
             "$6$Y292ZXlmaXh0dXJl$Qo7IXrvuxMlos0RKWbODA2YPvTD6BblIVNeoXpho3KWfl5LqRvrsYnJwKpseX3JKsz8RxgEYVoNqmUGEtDvrDw==";
 
     /** Larger than the tenant's quota. */

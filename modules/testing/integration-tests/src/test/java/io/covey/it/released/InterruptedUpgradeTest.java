@@ -15,6 +15,7 @@ import io.covey.storage.format.SnapshotFile;
 import io.covey.storage.log.DiskJournal;
 import io.covey.storage.recovery.StorageDirectory;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -33,10 +34,10 @@ class InterruptedUpgradeTest {
     }
 
     /** Recovers all buckets, lets the journal continue the first ones, and returns the digests of all. */
-    private static List<Long> start(Path data, int continued) {
+    private static List<Long> start(Path data, int format, int continued) {
         StorageDirectory directory = StorageDirectory.open(data, "n0", "", PARTITIONS);
         List<RecoveredReplica> replicas = directory.recover(BucketLimits.DEFAULT);
-        assertThat(replicas).allMatch(replica -> replica.isIntact() && replica.format() == FormatVersion.OLDEST);
+        assertThat(replicas).allMatch(replica -> replica.isIntact() && replica.format() == format);
         try (DiskJournal journal = directory.begin(StorageSettings.of(Durability.FSYNC), StorageEvents.NONE)) {
             for (RecoveredReplica replica : replicas.subList(0, continued)) {
                 journal.adopt(replica);
@@ -68,13 +69,16 @@ class InterruptedUpgradeTest {
     @MethodSource("releases")
     void everyStartRecoversTheSameBuckets(Release release, @TempDir Path work) throws Exception {
         Path data = release.unpack("one-node.tar.xz", work);
-        List<Long> first = start(data, 0);
+        String header = Files.readAllLines(data.resolve("covey.node")).getFirst();
+        int stored = Integer.parseInt(header.substring("covey-storage ".length()));
+        int format = Math.max(stored, FormatVersion.OLDEST);
+        List<Long> first = start(data, format, 0);
 
         for (int continued : new int[] {1, PARTITIONS / 2, PARTITIONS, PARTITIONS}) {
-            assertThat(start(data, continued)).isEqualTo(first);
+            assertThat(start(data, format, continued)).isEqualTo(first);
         }
 
-        if (!release.equals(Release.latest())) { // its log has reached the current format
+        if (stored < FormatVersion.OLDEST) { // newer data needs no upgrade
             assertThat(partitionsWithCurrentSnapshot(data)).hasSize(PARTITIONS);
         }
     }

@@ -75,7 +75,7 @@ final class OutcomesFixture {
         tenant = nodes.startWithTenant(
                 directory,
                 "auth.allow-anonymous=true",
-                "access.rules=allow subscribe $events/#; allow all",
+                "access.rules=allow subscribe $events/#, $share/#; allow all",
                 "tenancy.backends=backend",
                 "mqtt.receipt-topics=tracked/#",
                 "mqtt.queue.messages=" + QUEUE_LIMIT,
@@ -114,7 +114,7 @@ final class OutcomesFixture {
         storeFullReaders();
 
         store(SNAPSHOT);
-        compactLog();
+        FixtureRecorder.compactLog(global, directory);
         store(LOG);
         for (int n = 0; n < RECEIPTS; n++) {
             tenant.accepted(new ConnectBytes(Mqtt.V5, "meter-" + n)).disconnect();
@@ -158,18 +158,6 @@ final class OutcomesFixture {
         }
         observer.assertNoOtherReceipt();
         checkLineage();
-    }
-
-    /** Writes to the log until every bucket has a new snapshot, and the first segment is deleted. */
-    private void compactLog() throws IOException, InterruptedException {
-        Path first = directory.resolve("data/log-0000000000000000.seg");
-        assertThat(first).exists();
-        Wire filler = connect(global, "filler", false).subscribe("filler", 1);
-        for (int n = 0; n < 150; n++) {
-            filler.publish("filler", LARGE_PAYLOAD, 1).receive("filler", LARGE_PAYLOAD);
-        }
-        filler.disconnect();
-        Waiting.until("the log is compacted", () -> Files.notExists(first));
     }
 
     /** Leaves a message queued for redelivery that has already ended as unconfirmed. */
