@@ -26,7 +26,7 @@ public final class FailoverReserve {
     /** Additional replicas become the node's own only if they leave this fraction of the limit free. */
     private static final int ADOPTION_DIVISOR = 32;
 
-    /** The growth that the default limit leaves space for. Whoever raises the limit has chosen a smaller reserve. */
+    /** The growth that the default limit leaves space for. An operator who raises the limit accepts a smaller reserve. */
     private static final double DEFAULT_GROWTH = 1.5;
 
     private static final long NO_REPLICA = -1;

@@ -43,7 +43,7 @@ public final class NodeRemovalRoutes implements Routes {
                     + " start with its old data directory");
         }
         if (!broker.requireServing().state().serving()) {
-            throw rejection(request.name(), "this node holds no lease");
+            throw rejection(request.name(), "this node holds no lease; retry when it has a quorum");
         }
         vertx.executeBlocking(() -> new NodeRemoved(removal.applyAsInt(request.name())))
                 .onSuccess(reply::send)

@@ -172,6 +172,10 @@ class PowerCutTest {
         nodes.fail(List.of(0), List.of(1));
         cluster.launch(0);
         awaitWaitForSecondNode(cluster);
+        // The verdict can name the node before the restarted one has voted.
+        Waiting.until(
+                "the lease is held",
+                () -> cluster.node(2).conditions().get("lease").met());
 
         assertThat(removeSecondNode(cluster)).contains("now recover without it");
 
