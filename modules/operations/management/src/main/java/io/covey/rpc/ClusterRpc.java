@@ -151,6 +151,11 @@ public final class ClusterRpc implements RpcHandler {
         return nodeName;
     }
 
+    /** Returns whether the node with the given incarnation has ever responded. */
+    public boolean hasResponded(long node) {
+        return names.containsKey(node);
+    }
+
     /** Returns the name of the node with the given incarnation, or the incarnation number if the name is unknown. */
     public String name(long node) {
         String name = names.get(node);

@@ -16,6 +16,7 @@ class ClusterRpcTest {
             rpc.learnNames(List::of, node -> "node" + node);
 
             assertThat(rpc.name(3)).isEqualTo("node3");
+            assertThat(rpc.hasResponded(3)).isFalse();
         } finally {
             vertx.close().toCompletionStage().toCompletableFuture().join();
         }
