@@ -54,6 +54,7 @@ class FeatureFailoverTest {
             List<String> settings = new ArrayList<>(plugins.get(index));
             settings.addAll(BridgeFailover.settings(remotePorts[0]));
             settings.addAll(TenantFailover.TENANCY);
+            settings.add("access.open-events=true"); // a plugin authenticates the clients
             return settings;
         });
     }
