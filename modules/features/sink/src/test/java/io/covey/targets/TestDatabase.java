@@ -147,7 +147,8 @@ final class TestDatabase {
     }
 
     private Connection connect(String database) throws SQLException {
-        return DriverManager.getConnection(url(port).replace("plant", database), "root", "");
+        String options = postgres ? "" : "?sslMode=disable";
+        return DriverManager.getConnection(url(port).replace("plant", database) + options, "root", "");
     }
 
     /** Connects as the administrator. */

@@ -26,6 +26,9 @@ final class DriverSource implements DataSource {
     /** The SQLSTATE class for invalid authorization, and the code with which PgBouncer rejects a password. */
     private static final Pattern REJECTED_PASSWORD = Pattern.compile("28...|08P01");
 
+    /** The driver ignores the case of sslMode, so a default beside the URL's option could override it. */
+    private static final Pattern TLS_OPTION = Pattern.compile("(?i)[?&(](sslMode|useSsl)=");
+
     private final JdbcSettings settings;
     private final UrlSecrets secrets;
     private volatile @Nullable String failure;
@@ -143,6 +146,10 @@ final class DriverSource implements DataSource {
         }
     }
 
+    private boolean isMariaDb() {
+        return settings.url().startsWith("jdbc:mariadb:");
+    }
+
     private boolean isPostgres() {
         return settings.url().startsWith("jdbc:postgresql:");
     }
@@ -180,6 +187,9 @@ final class DriverSource implements DataSource {
             properties.setProperty("password", password);
         }
         driverOptions().forEach(properties::setProperty);
+        if (isMariaDb() && !TLS_OPTION.matcher(settings.url()).find()) {
+            properties.setProperty("sslMode", "disable"); // the driver's default needs a certificate that Java trusts
+        }
         if (settings.writes() && isPostgres()) {
             properties.setProperty("targetServerType", "primary");
         }
@@ -188,7 +198,7 @@ final class DriverSource implements DataSource {
 
     /** Returns defaults for the driver. Options in the URL take precedence. */
     private Map<String, String> driverOptions() {
-        if (settings.url().startsWith("jdbc:mariadb:")) {
+        if (isMariaDb()) {
             return Map.of(
                     "connectTimeout", Integer.toString(Math.max(1, settings.timeoutMillis() / hosts())),
                     "socketTimeout", Integer.toString(settings.abortSeconds() * 1_000),
