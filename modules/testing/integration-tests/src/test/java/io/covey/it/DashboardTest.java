@@ -143,8 +143,8 @@ class DashboardTest {
                 }
             }
         }
-        // The client of the list does not exist.
-        assertThat(browser.complaints()).allMatch(each -> each.contains("/api/v1/clients/meter"));
+        // The client of the list does not exist, and another test's page may have polled the client that it banned.
+        assertThat(browser.complaints()).allMatch(each -> each.matches(".*/api/v1/clients/(meter|flooder).* 404 .*"));
         browser.width(1280);
         browser.find("nav option[value=en]").click();
         browser.find("html[lang=en] h1");
