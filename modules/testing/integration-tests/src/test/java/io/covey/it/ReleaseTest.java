@@ -104,7 +104,7 @@ class ReleaseTest {
     void thePackageTakesAJavaOfDebianAndKeepsTheConfiguration() throws Exception {
         String debian = file("covey_.*_all\\.deb");
 
-        assertThat(run("dpkg-deb", "--field", debian, "Depends")).contains("default-jre-headless (>= 2:1.17)");
+        assertThat(run("dpkg-deb", "--field", debian, "Depends")).contains("openjdk-25-jre-headless");
         assertThat(run("dpkg-deb", "--info", debian, "conffiles")).contains("/etc/covey/covey.yaml\n");
         assertThat(run("dpkg-deb", "--contents", debian).lines())
                 .allMatch(line -> line.contains(" root/root "))
