@@ -31,8 +31,8 @@ import org.testcontainers.containers.Network;
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Tag("packaging")
 class ImageTest {
-    /** Includes the class archive (75 MB on Java 25), RocksDB (13 MB), Kafka (21 MB) and protobuf (2 MB). */
-    private static final long SIZE_BYTES_MAX = 320_000_000;
+    /** Includes the AOT cache (111 MB), RocksDB (13 MB), Kafka (21 MB) and protobuf (2 MB). */
+    private static final long SIZE_BYTES_MAX = 340_000_000;
 
     /** Three times what is promised: other tests run on the same processors. */
     private static final long READY_MILLIS_MAX = 15_000;
