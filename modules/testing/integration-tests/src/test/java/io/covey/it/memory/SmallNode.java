@@ -46,6 +46,9 @@ final class SmallNode implements AutoCloseable {
     /** The audit log keeps an entry for each deletion, by design. One takes about 750 bytes. */
     private static final int AUDIT_ENTRY_BYTES = 768;
 
+    /** The deduplication table keeps a record of each backlog that has become dead letters for an hour. */
+    private static final int DEDUPLICATION_RECORD_BYTES = 320;
+
     private static final int MESSAGES = 50;
     private static final String PADDING = "x".repeat(30_000);
 
@@ -55,6 +58,7 @@ final class SmallNode implements AutoCloseable {
     private final Wire publisher;
     private final Wire reader;
     private long deletions;
+    private long deletedBacklogs;
 
     @SuppressWarnings("BanJNDI") // connects only to the process that this test has started
     SmallNode() throws Exception {
@@ -168,7 +172,8 @@ final class SmallNode implements AutoCloseable {
                     delete("/api/v1/delayed?filter=%23");
                     assertThat(NodeMetrics.of(process).sum("mqtt_queue_messages"))
                             .isZero();
-                    assertThat(accountedBytes()).isLessThan(MIB + deletions * AUDIT_ENTRY_BYTES);
+                    assertThat(accountedBytes()).
+                            .isLessThan(MIB + deletions * AUDIT_ENTRY_BYTES + deletedBacklogs * DEDUPLICATION_RECORD_BYTES);
                 });
         // Timers and routes release some of it a little later.
         Waiting.atMost(Duration.ofSeconds(30))
@@ -179,6 +184,7 @@ final class SmallNode implements AutoCloseable {
     /** The backlog of a group becomes dead letters when the session of its last member is deleted. */
     private void deleteDeadLetters() {
         for (Object queue : new JsonObject(process.get("/api/v1/dead-letters")).getJsonArray("queues")) {
+            deletedBacklogs++;
             delete("/api/v1/dead-letters/"
                     + URLEncoder.encode(((JsonObject) queue).getString("name"), StandardCharsets.UTF_8));
         }
