@@ -203,6 +203,7 @@ final class DriverSource implements DataSource {
                     "connectTimeout", Integer.toString(Math.max(1, settings.timeoutMillis() / hosts())),
                     "socketTimeout", Integer.toString(settings.abortSeconds() * 1_000),
                     "socketFactory", FailoverSocketFactory.class.getName(),
+                    "permitNoResults", "true", // a procedure may select nothing for an unknown user
                     "useServerPrepStmts", "true");
         }
         if (isPostgres()) {
