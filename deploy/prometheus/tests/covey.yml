@@ -854,6 +854,22 @@ tests:
           - labels: 'ALERTS{alertname="CoveyMemoryLowForFailover", alertstate="firing", instance="a:8080", job="covey", severity="warning"}'
             value: 1
 
+  - name: CoveyMemoryNearlyUsed precedes the lower limit for sessions
+    interval: 1m
+    input_series:
+      - series: 'covey_buckets_bytes{job="covey",instance="a:8080"}'
+        values: '78x15'
+      - series: 'covey_buckets_limit_bytes{job="covey",instance="a:8080"}'
+        values: '100x15'
+      - series: 'covey_buckets_state_ratio{job="covey",instance="a:8080"}'
+        values: '0.93x15'
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="CoveyMemoryNearlyUsed", alertstate="firing"}'
+        eval_time: 12m
+        exp_samples:
+          - labels: 'ALERTS{alertname="CoveyMemoryNearlyUsed", alertstate="firing", instance="a:8080", job="covey", severity="warning"}'
+            value: 1
+
   - name: CoveyMemoryNearlyUsed ignores the failover reserve
     interval: 1m
     input_series:

@@ -314,7 +314,7 @@ groups:
           description: "Damage on its disk may go unnoticed. Check the log, or raise storage.scrub-interval."
 
       - alert: CoveyMemoryNearlyUsed
-        expr: (covey_buckets_bytes{job="covey"} - covey_buckets_reserve_bytes{job="covey"} or covey_buckets_bytes{job="covey"}) / covey_buckets_limit_bytes{job="covey"} > 0.9
+        expr: (covey_buckets_bytes{job="covey"} - covey_buckets_reserve_bytes{job="covey"} or covey_buckets_bytes{job="covey"}) / covey_buckets_limit_bytes{job="covey"} > 0.9 or covey_buckets_state_ratio{job="covey"} > 0.9
         for: 5m
         labels:
           severity: warning

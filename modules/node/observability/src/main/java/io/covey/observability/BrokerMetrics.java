@@ -186,7 +186,9 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     }
 
     /** Registers the metrics of the memory for a failover. */
-    public void addFailoverReserve(LongSupplier failoverBytes, LongSupplier reserveBytes, long reserveBytesMax) {
+    public void addFailoverReserve(
+            DoubleSupplier stateRatio, LongSupplier failoverBytes, LongSupplier reserveBytes, long reserveBytesMax) {
+        meters.register(Metric.BUCKETS_STATE_RATIO, stateRatio);
         meters.register(Metric.BUCKETS_FAILOVER_BYTES, failoverBytes::getAsLong);
         meters.register(Metric.BUCKETS_RESERVE_BYTES, reserveBytes::getAsLong);
         meters.register(Metric.BUCKETS_RESERVE_LIMIT_BYTES, () -> reserveBytesMax);

@@ -889,6 +889,11 @@ public enum Metric {
             "covey_buckets_limit_bytes",
             "replica memory above which new data is rejected (`mqtt.memory-limit`)",
             ""),
+    BUCKETS_STATE_RATIO(
+            Kind.GAUGE,
+            "covey_buckets_state_ratio",
+            "sessions, subscriptions and retained messages on this node, as a fraction of what they may take; that is less than `mqtt.memory-limit` in a cluster that can lose over a third of its nodes",
+            "At 1, new sessions are rejected. Add nodes or increase the heap."),
     BUCKETS_FAILOVER_BYTES(
             Kind.GAUGE,
             "covey_buckets_failover_bytes",

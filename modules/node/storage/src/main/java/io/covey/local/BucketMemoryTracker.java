@@ -575,6 +575,11 @@ public final class BucketMemoryTracker {
         return state.bytes();
     }
 
+    /** Returns how much of their limit the sessions and other state take. New ones are rejected from 1. */
+    public double stateRatio() {
+        return (double) reserve.ownPart(state.bytes()) / reserve.stateBytesMax();
+    }
+
     /** Returns the part of {@link #bytes} that counts towards the limit. */
     private long countedBytes() {
         long total = bytes();

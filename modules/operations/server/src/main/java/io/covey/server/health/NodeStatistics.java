@@ -61,7 +61,7 @@ public final class NodeStatistics {
     public void registerMetrics(Health health, ReadinessProbe readinessProbe) {
         metrics.addBuckets(load::owned, this::oldestQueuedSeconds, load::bytes, load.bytesMax());
         FailoverReserve reserve = load.reserve();
-        metrics.addFailoverReserve(reserve::failoverBytes, reserve::bytes, reserve.bytesMax());
+        metrics.addFailoverReserve(load::stateRatio, reserve::failoverBytes, reserve::bytes, reserve.bytesMax());
         DeliveryMemory delivery = load.delivery();
         metrics.addDelivery(delivery::bytes, delivery.bytesMax(), delivery::throttledBatches, delivery::throttledLoads);
         metrics.addListeners(gate::halfOpen, gate::outputBytes);

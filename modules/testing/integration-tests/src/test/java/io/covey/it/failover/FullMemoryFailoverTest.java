@@ -99,6 +99,8 @@ class FullMemoryFailoverTest {
                 created = result.getInteger("created", 0);
             }
             assertThat(highestUse(cluster)).isBetween(0.8, 0.95);
+            assertThat(NodeMetrics.of(cluster.node(0)).sum("covey_buckets_state_ratio"))
+                    .isGreaterThan(0.9);
             queueBacklog(cluster);
 
             cluster.node(3).kill();
