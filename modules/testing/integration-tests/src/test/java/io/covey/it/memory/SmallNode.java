@@ -172,7 +172,7 @@ final class SmallNode implements AutoCloseable {
                     delete("/api/v1/delayed?filter=%23");
                     assertThat(NodeMetrics.of(process).sum("mqtt_queue_messages"))
                             .isZero();
-                    assertThat(accountedBytes()).
+                    assertThat(accountedBytes())
                             .isLessThan(MIB + deletions * AUDIT_ENTRY_BYTES + deletedBacklogs * DEDUPLICATION_RECORD_BYTES);
                 });
         // Timers and routes release some of it a little later.
