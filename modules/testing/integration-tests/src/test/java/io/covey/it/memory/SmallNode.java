@@ -173,7 +173,8 @@ final class SmallNode implements AutoCloseable {
                     assertThat(NodeMetrics.of(process).sum("mqtt_queue_messages"))
                             .isZero();
                     assertThat(accountedBytes())
-                            .isLessThan(MIB + deletions * AUDIT_ENTRY_BYTES + deletedBacklogs * DEDUPLICATION_RECORD_BYTES);
+                            .isLessThan(
+                                    MIB + deletions * AUDIT_ENTRY_BYTES + deletedBacklogs * DEDUPLICATION_RECORD_BYTES);
                 });
         // Timers and routes release some of it a little later.
         Waiting.atMost(Duration.ofSeconds(30))
