@@ -42,7 +42,8 @@ public final class NodeRemovalRoutes implements Routes {
             throw new ApiException("confirmDead: must be true, to confirm that the node has stopped and will never"
                     + " start with its old data directory");
         }
-        if (!broker.requireServing().state().serving()) {
+        // The lease suffices. A node cannot load its routes while partitions wait for the node that is being removed.
+        if (!broker.requireServing().state().holdsLease(System.nanoTime() / 1_000_000)) {
             throw rejection(request.name(), "this node holds no lease; retry when it has a quorum");
         }
         vertx.executeBlocking(() -> new NodeRemoved(removal.applyAsInt(request.name())))

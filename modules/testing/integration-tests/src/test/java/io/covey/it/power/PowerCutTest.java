@@ -170,6 +170,7 @@ class PowerCutTest {
         ClusterProcesses cluster = nodes.start(3, "storage.durability=os", TWO_REPLICAS);
         cluster.awaitCopied();
         nodes.fail(List.of(0), List.of(1));
+        awaitLog(cluster.node(2), "lost quorum");
         cluster.launch(0);
         awaitWaitForSecondNode(cluster);
         // The verdict can name the node before the restarted one has voted.
