@@ -101,6 +101,8 @@ class FullMemoryFailoverTest {
             assertThat(highestUse(cluster)).isBetween(0.8, 0.95);
             assertThat(NodeMetrics.of(cluster.node(0)).sum("covey_buckets_state_ratio"))
                     .isGreaterThan(0.9);
+            // Makes space for the few sessions of the following steps.
+            cluster.node(0).delete("/api/v1/sessions?match=device-1-1*");
             queueBacklog(cluster);
 
             cluster.node(3).kill();
