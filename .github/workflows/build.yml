@@ -13,7 +13,7 @@ jobs:
   verify:
     name: Build and lint
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5
