@@ -34,6 +34,8 @@ final class PairedEvents {
     private final int operated;
     private boolean hasFault;
     private boolean drains;
+    private boolean wasRemoved;
+    private boolean hasReturned;
 
     PairedEvents(EventQueue events, SimulatedNetwork network, SimulatedHosts hosts, Consumer<String> note) {
         this.events = events;
@@ -189,6 +191,10 @@ final class PairedEvents {
     }
 
     private void awaitProgress(long deadlineMillis) {
+        if (returnsForTheFirstTime()) {
+            awaitProgress();
+            return;
+        }
         boolean serve = IntStream.range(0, hosts.count())
                 .filter(host -> host != faulty && !(drains && host == operated))
                 .mapToObj(hosts::member)
@@ -204,5 +210,21 @@ final class PairedEvents {
                     "[degraded progress] the healthy majority " + (serve ? "stalls" : "does not serve"));
         }
         events.after(POLL_MICROS, () -> awaitProgress(deadlineMillis));
+    }
+
+    /**
+     * Returns whether the faulty host has just become a member again. It is readmitted if the operation costs the quorum,
+     * and must then be excluded a second time. A further return would be flapping, and gets no new deadline.
+     */
+    private boolean returnsForTheFirstTime() {
+        GridMember witness = hosts.member(operated);
+        if (hasReturned || drains || witness == null) {
+            return false;
+        }
+        boolean isMember =
+                witness.view.stream().map(hosts.grid()::known).anyMatch(each -> each.process.host() == faulty);
+        hasReturned = wasRemoved && isMember;
+        wasRemoved |= !isMember;
+        return hasReturned;
     }
 }
