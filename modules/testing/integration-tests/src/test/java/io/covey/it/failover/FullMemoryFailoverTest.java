@@ -99,15 +99,19 @@ class FullMemoryFailoverTest {
                 created = result.getInteger("created", 0);
             }
             assertThat(highestUse(cluster)).isBetween(0.8, 0.95);
-            assertThat(NodeMetrics.of(cluster.node(0)).sum("covey_buckets_state_ratio"))
-                    .isGreaterThan(0.9);
+            assertThat(highestStateRatio(cluster)).isGreaterThanOrEqualTo(1);
             // Makes space for the few sessions of the following steps.
-            cluster.node(0).delete("/api/v1/sessions?match=device-1-1*");
+            for (int part = 1; highestStateRatio(cluster) > 0.99; part++) {
+                cluster.node(0).delete("/api/v1/sessions?match=device-" + part + "-1*");
+            }
+            for (int node = 0; node < 5; node++) {
+                useWithAllReplicas += use(cluster.node(node)) / 3; // each partition has three replicas
+            }
+            assertThat(useWithAllReplicas).isGreaterThan(1.2);
             queueBacklog(cluster);
 
             cluster.node(3).kill();
             cluster.node(4).kill();
-            useWithAllReplicas = 1.35;
             serveWithout(cluster, 2);
             receiveBacklog(cluster);
             assertThat(cluster.node(0).log()).contains("use the failover reserve");
@@ -188,8 +192,15 @@ class FullMemoryFailoverTest {
     }
 
     private static double highestUse(ClusterProcesses cluster) {
-        return IntStream.range(0, 3)
+        return IntStream.range(0, cluster.size())
                 .mapToDouble(node -> use(cluster.node(node)))
+                .max()
+                .orElseThrow();
+    }
+
+    private static double highestStateRatio(ClusterProcesses cluster) {
+        return IntStream.range(0, cluster.size())
+                .mapToDouble(node -> NodeMetrics.of(cluster.node(node)).sum("covey_buckets_state_ratio"))
                 .max()
                 .orElseThrow();
     }
