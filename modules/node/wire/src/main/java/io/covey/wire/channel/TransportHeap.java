@@ -16,7 +16,7 @@ final class TransportHeap {
     private static final int JAVA_TLS_BYTES = 6 << 10;
 
     /** A parsed client certificate, and the attributes from it. */
-    private static final int CERTIFICATE_BYTES = 5 << 10;
+    private static final int CERTIFICATE_BYTES = 3 << 10;
 
     private TransportHeap() {}
 
