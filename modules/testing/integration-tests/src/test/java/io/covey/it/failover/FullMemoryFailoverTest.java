@@ -108,7 +108,7 @@ class FullMemoryFailoverTest {
                 useWithAllReplicas += use(cluster.node(node)) / 3; // each partition has three replicas
             }
             assertThat(useWithAllReplicas).isGreaterThan(1.2);
-            queueBacklog(cluster);
+            publishBacklog(cluster);
 
             cluster.node(3).kill();
             cluster.node(4).kill();
@@ -131,7 +131,7 @@ class FullMemoryFailoverTest {
         }
     }
 
-    private static void queueBacklog(ClusterProcesses cluster) throws IOException {
+    private static void publishBacklog(ClusterProcesses cluster) throws IOException {
         try (Wire backend = connect(cluster, 0, "backend");
                 Wire publisher = connect(cluster, 1, "publisher")) {
             backend.subscribe("backlog", 1).disconnect();
@@ -139,6 +139,10 @@ class FullMemoryFailoverTest {
                 publish(publisher, "backlog", i + PADDING);
             }
         }
+    }
+
+    private static void queueBacklog(ClusterProcesses cluster) throws IOException {
+        publishBacklog(cluster);
         assertThat(IntStream.range(0, 3)
                         .mapToDouble(node -> NodeMetrics.of(cluster.node(node)).sum("covey_spill_messages"))
                         .sum())
