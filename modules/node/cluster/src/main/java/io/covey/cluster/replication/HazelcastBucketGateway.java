@@ -252,7 +252,10 @@ public final class HazelcastBucketGateway implements BucketGateway {
     private void onResponse(
             ThreadQueue bundle, List<Attempt> sent, @Nullable Object value, @Nullable Throwable failure) {
         if (bundle.sent != sent) {
-            return; // already abandoned
+            if (value != null) {
+                onLateResponse(bundle.place, sent, buckets.readAll(value));
+            }
+            return;
         }
         bundle.sent = null;
         awaited.remove(bundle);
@@ -280,6 +283,24 @@ public final class HazelcastBucketGateway implements BucketGateway {
         sendAtEndOfTurn(bundle);
     }
 
+    /**
+     * Confirms the retries of batches whose earlier attempt has timed out. Otherwise nothing would be confirmed while an
+     * owner needs longer than the timeout, and the retries would keep it that slow [degraded progress].
+     */
+    private void onLateResponse(PartitionLocator.ThreadLocation place, List<Attempt> sent, BatchResponse[] answers) {
+        for (int i = 0; i < sent.size(); i++) {
+            Attempt retry = inFlight[sent.get(i).partition];
+            if (retry != null
+                    && retry.batch == sent.get(i).batch
+                    && answers[i] instanceof BatchResponse.Applied
+                    && place.equals(buckets.owner(retry.partition))) {
+                completed(retry, answers[i]);
+            }
+        }
+        syncs.send();
+        watch(); // the syncs may time out
+    }
+
     /** Schedules a check for response timeouts while messages are in flight. */
     private void watch() {
         if (!watching) {
@@ -305,8 +326,7 @@ public final class HazelcastBucketGateway implements BucketGateway {
     }
 
     /**
-     * Abandons all batches in flight, so that lanes retry them. Late responses are ignored, and buckets deduplicate
-     * retries. Thread-safe.
+     * Abandons all batches in flight, so that lanes retry them. Buckets deduplicate retries. Thread-safe.
      */
     void abandon() {
         loop.submit(() -> {

@@ -14,12 +14,15 @@ import io.covey.cluster.ClusterSettings;
 import io.covey.cluster.Replicas;
 import io.covey.cluster.TestCluster;
 import io.covey.cluster.TestMember;
+import io.covey.grid.GridMember;
 import io.covey.testkit.GatewayResponse;
 import io.covey.testkit.TimeBounds;
 import io.covey.testkit.Timed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,6 +66,36 @@ class MemberBatchesTest {
             }
         }
         return answers;
+    }
+
+    @Test
+    void anOwnerThatIsAlwaysSlowerThanTheTimeoutStillConfirmsBatches() { // [degraded progress]
+        try (TestCluster cluster = TestCluster.of(3, 1)) {
+            TestMember sender = cluster.members.get(0);
+            session(sender, 0, "client", "slow");
+            GridMember owner = GridMember.of(cluster.owner(0).node.buckets().member());
+            AtomicBoolean slow = new AtomicBoolean(true);
+            // Every request queues behind at least one whole pause.
+            pauseRepeatedly(owner, slow);
+            pauseRepeatedly(owner, slow);
+            try {
+                sender.confirm(0, sender.batch(0, append("slow/b", 1)));
+                sender.confirm(0, sender.batch(0, append("slow/b", 2)));
+            } finally {
+                slow.set(false);
+            }
+
+            cluster.awaitEqualReplicas();
+        }
+    }
+
+    private static void pauseRepeatedly(GridMember member, AtomicBoolean slow) {
+        member.onPartitionThread(0, () -> {
+            if (slow.get()) {
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1_200));
+                pauseRepeatedly(member, slow);
+            }
+        });
     }
 
     @Test
