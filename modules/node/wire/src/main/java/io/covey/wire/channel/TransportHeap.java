@@ -7,7 +7,7 @@ import io.netty.handler.ssl.SslHandler;
 
 /** The measured heap of a connection's layers below MQTT. {@code ConnectionHeapTest} compares it with a real node. */
 final class TransportHeap {
-    private static final int WEBSOCKET_BYTES = 1_024;
+    private static final int WEBSOCKET_BYTES = 256;
 
     /** BoringSSL keeps about 6 KB more outside the heap. */
     private static final int NATIVE_TLS_BYTES = 1_536;
@@ -16,7 +16,7 @@ final class TransportHeap {
     private static final int JAVA_TLS_BYTES = 6 << 10;
 
     /** A parsed client certificate, and the attributes from it. */
-    private static final int CERTIFICATE_BYTES = 3 << 10;
+    private static final int CERTIFICATE_BYTES = 6 << 10;
 
     private TransportHeap() {}
 
