@@ -36,6 +36,7 @@ public final class HazelcastBucketGateway implements BucketGateway {
     private final HazelcastBuckets buckets;
     private final EventLoop loop;
     private final long timeoutMicros;
+    private final ResponseTimeouts timeouts;
     private final @Nullable Attempt[] inFlight;
 
     /** Per partition: the sequence number of the latest batch. */
@@ -50,6 +51,9 @@ public final class HazelcastBucketGateway implements BucketGateway {
     /** Per partition: whether the current batch is sent alone, because a shared message got no response. */
     private final boolean[] sentAlone;
 
+    /** Per partition: the size of the current batch's response if the owner has reported it as oversized, otherwise 0. */
+    private final long[] oversizedBytes;
+
     private final Map<PartitionLocator.ThreadLocation, ThreadQueue> bundles = new HashMap<>();
     /** Bundles that are waiting for a response. */
     private final Set<ThreadQueue> awaited = new HashSet<>();
@@ -57,6 +61,9 @@ public final class HazelcastBucketGateway implements BucketGateway {
     private final AtomicInteger inFlightCount = new AtomicInteger();
 
     private boolean watching;
+
+    /** How often all batches were abandoned. */
+    private int abandons;
 
     private final ReplicaSyncs syncs;
 
@@ -66,11 +73,13 @@ public final class HazelcastBucketGateway implements BucketGateway {
         private final Batch batch;
         private final BatchCallback answer;
         private final List<byte[]> largePayloads;
+        private final int abandonsBefore;
 
         /** The size of the response if the owner has reported it as oversized, otherwise 0. */
         private long answerBytes;
 
-        Attempt(int partition, Batch batch, BatchCallback answer) {
+        Attempt(int partition, Batch batch, BatchCallback answer, int abandonsBefore) {
+            this.abandonsBefore = abandonsBefore;
             this.partition = partition;
             this.batch = batch;
             this.answer = answer;
@@ -87,6 +96,7 @@ public final class HazelcastBucketGateway implements BucketGateway {
         private final PartitionLocator.ThreadLocation place;
         private final List<Attempt> waiting = new ArrayList<>();
         private @Nullable List<Attempt> sent;
+        private long sentAtMicros;
         private long deadlineMicros;
         private boolean sendComes;
         private boolean pollComes;
@@ -96,7 +106,7 @@ public final class HazelcastBucketGateway implements BucketGateway {
         }
     }
 
-    /** @param timeoutMillis the response timeout, after which batches are retried */
+    /** @param timeoutMillis the shortest response timeout, after which batches are retried */
     HazelcastBucketGateway(HazelcastBuckets buckets, EventLoop loop, int timeoutMillis) {
         this.buckets = buckets;
         this.loop = loop;
@@ -105,9 +115,11 @@ public final class HazelcastBucketGateway implements BucketGateway {
             loop.wakeUp();
         });
         this.timeoutMicros = timeoutMillis * 1_000L;
+        this.timeouts = new ResponseTimeouts(buckets.partitionCount(), timeoutMicros);
         this.inFlight = new Attempt[buckets.partitionCount()];
         this.sequences = new long[buckets.partitionCount()];
         this.unconfirmedSinceMicros = new long[buckets.partitionCount()];
+        this.oversizedBytes = new long[buckets.partitionCount()];
         this.sentAlone = new boolean[buckets.partitionCount()];
     }
 
@@ -133,14 +145,16 @@ public final class HazelcastBucketGateway implements BucketGateway {
 
     @Override
     public void submit(int partition, Batch batch, BatchCallback answer) {
-        Attempt attempt = new Attempt(partition, batch, answer);
+        Attempt attempt = new Attempt(partition, batch, answer, abandons);
         attempt.largePayloads.forEach(PayloadPool::register);
         inFlight[partition] = attempt;
         if (sequences[partition] != batch.sequence() || batch.isRead()) {
             sequences[partition] = batch.sequence();
             unconfirmedSinceMicros[partition] = 0;
             sentAlone[partition] &= batch.isRead();
+            oversizedBytes[partition] = 0;
         }
+        attempt.answerBytes = oversizedBytes[partition];
         PartitionLocator.ThreadLocation place = buckets.owner(partition);
         if (place == null) {
             loop.submit(() -> {
@@ -173,15 +187,23 @@ public final class HazelcastBucketGateway implements BucketGateway {
         LargeTransfer transfer = hasLarge(bundle.waiting) ? buckets.newTransfer(bundle) : null;
         List<Attempt> sent = take(bundle, transfer);
         if (sent.isEmpty()) {
-            pollBudget(bundle);
+            if (transfer != null && bundle.waiting.isEmpty()) {
+                transfer.cancel(); // a late response has confirmed the batches
+            } else {
+                pollBudget(bundle);
+            }
             return;
         }
         List<OwnerBatchOperation.Part> parts = new ArrayList<>(sent.size());
-        sent.forEach(
-                attempt -> parts.add(new OwnerBatchOperation.Part(attempt.partition, new EncodedBatch(attempt.batch))));
+        long shortestTimeout = Long.MAX_VALUE;
+        for (Attempt attempt : sent) {
+            parts.add(new OwnerBatchOperation.Part(attempt.partition, new EncodedBatch(attempt.batch)));
+            shortestTimeout = Math.min(shortestTimeout, timeouts.micros(attempt.partition));
+        }
         bundle.sent = sent;
+        bundle.sentAtMicros = loop.monotonicMicros();
         bundle.deadlineMicros =
-                loop.monotonicMicros() + timeoutMicros + (transfer == null ? 0 : transfer.extraTimeoutMicros());
+                bundle.sentAtMicros + shortestTimeout + (transfer == null ? 0 : transfer.extraTimeoutMicros());
         awaited.add(bundle);
         watch();
         inFlightCount.incrementAndGet();
@@ -253,19 +275,21 @@ public final class HazelcastBucketGateway implements BucketGateway {
             ThreadQueue bundle, List<Attempt> sent, @Nullable Object value, @Nullable Throwable failure) {
         if (bundle.sent != sent) {
             if (value != null) {
-                onLateResponse(bundle.place, sent, buckets.readAll(value));
+                onLateResponse(sent, buckets.readAll(value));
             }
             return;
         }
         bundle.sent = null;
         awaited.remove(bundle);
         BatchResponse[] answers = value == null ? null : buckets.readAll(value);
+        long waitedMicros = loop.monotonicMicros() - bundle.sentAtMicros;
         int requeued = 0;
         for (int i = 0; i < sent.size(); i++) {
             Attempt attempt = sent.get(i);
             if (inFlight[attempt.partition] != attempt) {
                 continue;
             }
+            timeouts.waited(attempt.partition, waitedMicros);
             if (answers != null && answers[i] instanceof BatchResponse.Oversized oversized) {
                 attempt.answerBytes = oversized.bytes();
                 // The owner sends the first large result, so a newer batch must not get ahead of this one.
@@ -287,14 +311,18 @@ public final class HazelcastBucketGateway implements BucketGateway {
      * Confirms the retries of batches whose earlier attempt has timed out. Otherwise nothing would be confirmed while an
      * owner needs longer than the timeout, and the retries would keep it that slow [degraded progress].
      */
-    private void onLateResponse(PartitionLocator.ThreadLocation place, List<Attempt> sent, BatchResponse[] answers) {
+    private void onLateResponse(List<Attempt> sent, BatchResponse[] answers) {
         for (int i = 0; i < sent.size(); i++) {
-            Attempt retry = inFlight[sent.get(i).partition];
-            if (retry != null
-                    && retry.batch == sent.get(i).batch
-                    && answers[i] instanceof BatchResponse.Applied
-                    && place.equals(buckets.owner(retry.partition))) {
+            Attempt late = sent.get(i);
+            Attempt retry = inFlight[late.partition];
+            // A replica that has left since then may be back at the same address, without the batch.
+            if (retry == null || retry.batch != late.batch || late.abandonsBefore != abandons) {
+                continue;
+            }
+            if (answers[i] instanceof BatchResponse.Applied) {
                 completed(retry, answers[i]);
+            } else if (answers[i] instanceof BatchResponse.Oversized oversized) {
+                oversizedBytes[late.partition] = oversized.bytes();
             }
         }
         syncs.send();
@@ -330,6 +358,8 @@ public final class HazelcastBucketGateway implements BucketGateway {
      */
     void abandon() {
         loop.submit(() -> {
+            abandons++;
+            timeouts.reset();
             bundles.values().forEach(bundle -> bundle.waiting.clear());
             bundles.clear();
             List<Attempt> given = new ArrayList<>();

@@ -63,6 +63,10 @@ final class LargeTransfer {
             return admitted;
         }
 
+        private synchronized void withdraw(Object sender) {
+            waiting.remove(sender);
+        }
+
         private synchronized void release(long reserved) {
             bytes -= reserved;
         }
@@ -107,6 +111,11 @@ final class LargeTransfer {
     /** Returns the extra timeout for the response. Each batch's payloads are written to the log, shared or not. */
     long extraTimeoutMicros() {
         return (payloads.totalBytes() + responseBytes) / BYTES_PER_MICRO;
+    }
+
+    /** Gives up the sender's position among those that wait for the budget, because it has nothing left to send. */
+    void cancel() {
+        budget.withdraw(sender);
     }
 
     /** Returns the reserved bytes to the budget. To be called once, when Hazelcast has completed the request. */
