@@ -73,8 +73,7 @@ class ConnectionHeapTest {
             settings.add("listeners.a.certificate-file=" + authority.file("server.crt"));
             settings.add("listeners.a.key-file=" + authority.file("server.key"));
         }
-        // Java caches 750 parsed certificates softly. Whether a collection clears them would depend on the test's
-        // speed.
+        // A slow run would otherwise clear Java's soft caches between the measurements, and count too little.
         List<String> program = List.of(
                 "env", "_JAVA_OPTIONS=-XX:SoftRefLRUPolicyMSPerMB=0 -Dio.netty.handler.ssl.noOpenSsl=" + javaTls);
         NodeProcess node =
