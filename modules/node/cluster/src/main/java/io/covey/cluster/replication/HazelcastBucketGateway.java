@@ -5,6 +5,8 @@ import com.hazelcast.spi.exception.RetryableException;
 import io.covey.broker.spi.BucketGateway;
 import io.covey.bucket.batch.Batch;
 import io.covey.cluster.ReplicaSyncs;
+import io.covey.cluster.pacing.LargeTransfer;
+import io.covey.cluster.pacing.ResponseTimeouts;
 import io.covey.control.EventLoop;
 import io.covey.storage.format.PayloadPool;
 import java.util.ArrayList;

@@ -10,6 +10,7 @@ import io.covey.bucket.Bucket;
 import io.covey.cluster.BucketHolder;
 import io.covey.cluster.ClusterMaps;
 import io.covey.cluster.MemberAttributes;
+import io.covey.cluster.pacing.LargeTransfer;
 import io.covey.control.EventLoop;
 import io.covey.grid.GridMember;
 import io.covey.grid.PartitionEntries;

@@ -9,6 +9,7 @@ import io.covey.bucket.batch.RouteDelta;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.cluster.link.PendingFrame;
+import io.covey.cluster.pacing.LargeTransfer;
 import io.covey.control.ControlMessage;
 import io.covey.control.NodeLink;
 import io.covey.control.NodeMessage;

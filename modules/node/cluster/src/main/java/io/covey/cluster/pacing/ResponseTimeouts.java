@@ -1,4 +1,4 @@
-package io.covey.cluster.replication;
+package io.covey.cluster.pacing;
 
 import java.util.Arrays;
 
@@ -7,30 +7,30 @@ import java.util.Arrays;
  * timed out, so with a fixed timeout the retries would keep an overloaded cluster overloaded [degraded progress]. Confined
  * to the shard's event loop.
  */
-final class ResponseTimeouts {
+public final class ResponseTimeouts {
     /** Half the time after which a silent lane counts as stuck. */
     private static final long MICROS_MAX = 30_000_000;
 
     private final long microsMin;
     private final long[] micros;
 
-    ResponseTimeouts(int partitions, long microsMin) {
+    public ResponseTimeouts(int partitions, long microsMin) {
         this.microsMin = microsMin;
         this.micros = new long[partitions];
         reset();
     }
 
-    long micros(int partition) {
+    public long micros(int partition) {
         return micros[partition];
     }
 
     /** Allows the next attempt twice the time for which this one has waited, whether or not it got a response. */
-    void waited(int partition, long waitedMicros) {
+    public void waited(int partition, long waitedMicros) {
         micros[partition] = Math.max(microsMin, Math.min(2 * waitedMicros, MICROS_MAX));
     }
 
     /** Forgets the response times, because a member has left that may have caused them. */
-    void reset() {
+    public void reset() {
         Arrays.fill(micros, microsMin);
     }
 }

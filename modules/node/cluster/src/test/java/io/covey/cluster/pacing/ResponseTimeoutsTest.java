@@ -1,4 +1,4 @@
-package io.covey.cluster.replication;
+package io.covey.cluster.pacing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.covey.cluster.replication;
+package io.covey.cluster.pacing;
 
 import io.covey.bucket.memory.PayloadCounts;
 import java.util.LinkedHashMap;
@@ -11,9 +11,9 @@ import java.util.function.LongSupplier;
  * The large payloads of one request to a partition owner and of its response. Hazelcast copies a message several times,
  * so a transfer first reserves its bytes from a node-wide budget. Confined to the shard's event loop.
  */
-final class LargeTransfer {
+public final class LargeTransfer {
     /** A message carries this many bytes of large payloads, or those of one batch. */
-    static final long BYTES_MAX = 2 << 20;
+    public static final long BYTES_MAX = 2 << 20;
 
     /** The timeout allows for networks and disks as slow as 4 MB/s. */
     private static final int BYTES_PER_MICRO = 4;
@@ -29,7 +29,7 @@ final class LargeTransfer {
      * admitted. Senders are admitted in FIFO order, or the one that has just released its bytes would always get them
      * again. Thread-safe.
      */
-    static final class Budget {
+    public static final class Budget {
         /** A sender loses its position if it has not retried for this long. */
         private static final long RETRY_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
@@ -41,7 +41,7 @@ final class LargeTransfer {
 
         private long bytes;
 
-        Budget(long bytesMax, LongSupplier nanos) {
+        public Budget(long bytesMax, LongSupplier nanos) {
             this.bytesMax = bytesMax;
             this.nanos = nanos;
         }
@@ -73,7 +73,7 @@ final class LargeTransfer {
     }
 
     /** @param sender identifies the queue of batches across its attempts */
-    LargeTransfer(Budget budget, Object sender) {
+    public LargeTransfer(Budget budget, Object sender) {
         this.budget = budget;
         this.sender = sender;
     }
@@ -84,7 +84,7 @@ final class LargeTransfer {
      * @param carried the batch's large payloads
      * @param expectedBytes the size of the batch's response if that is known to be large, otherwise 0
      */
-    boolean tryAdd(List<byte[]> carried, long expectedBytes) {
+    public boolean tryAdd(List<byte[]> carried, long expectedBytes) {
         carried.forEach(payloads::add);
         // The owner sends one large result, and further ones only if they add no payload.
         long answer = Math.max(responseBytes, expectedBytes);
@@ -104,22 +104,22 @@ final class LargeTransfer {
                 : needed <= BYTES_MAX && budget.tryExtend(needed - reserved);
     }
 
-    boolean expectsLargeResponse() {
+    public boolean expectsLargeResponse() {
         return responseBytes > 0;
     }
 
     /** Returns the extra timeout for the response. Each batch's payloads are written to the log, shared or not. */
-    long extraTimeoutMicros() {
+    public long extraTimeoutMicros() {
         return (payloads.totalBytes() + responseBytes) / BYTES_PER_MICRO;
     }
 
     /** Gives up the sender's position among those that wait for the budget, because it has nothing left to send. */
-    void cancel() {
+    public void cancel() {
         budget.withdraw(sender);
     }
 
     /** Returns the reserved bytes to the budget. To be called once, when Hazelcast has completed the request. */
-    void release() {
+    public void release() {
         budget.release(reserved);
     }
 }
