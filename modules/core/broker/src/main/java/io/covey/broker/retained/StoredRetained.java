@@ -8,6 +8,9 @@ import java.util.function.Consumer;
 
 /** Reads and changes retained messages in their buckets. Confined to the shard's event loop. */
 public final class StoredRetained implements RetainedMessages {
+    /** The number of concurrent reads. One at a time, they would delay a bridge's failover by a round trip per partition. */
+    private static final int READS_MAX = 16;
+
     private final Lanes lanes;
     private final RetainedReads retainedReads;
     private final RetainedWrites writes;
@@ -20,11 +23,19 @@ public final class StoredRetained implements RetainedMessages {
 
     @Override
     public void read(String filter, Consumer<Message> each, Runnable done) {
-        if (TopicFilters.hasWildcard(filter)) {
-            read(filter, 0, lanes.count(), "", each, done);
-        } else {
+        if (!TopicFilters.hasWildcard(filter)) {
             int partition = lanes.partitionOfTopic(filter);
             read(filter, partition, partition + 1, "", each, done);
+            return;
+        }
+        int ranges = Math.min(READS_MAX, lanes.count());
+        int[] unfinished = {ranges};
+        for (int range = 0; range < ranges; range++) {
+            read(filter, lanes.count() * range / ranges, lanes.count() * (range + 1) / ranges, "", each, () -> {
+                if (--unfinished[0] == 0) {
+                    done.run();
+                }
+            });
         }
     }
 
