@@ -240,6 +240,8 @@ class WallClocksTest {
         ShiftedClock behind = ShiftedClock.of(-seconds);
         try (ClusterProcesses cluster =
                 ClusterProcesses.prepare(3, index -> index == 0 ? behind.program() : List.of())) {
+            // The first two nodes could otherwise form the cluster, and of two clocks it takes the earlier one.
+            cluster.configure(_ -> List.of("cluster.minimum-members=3"));
             cluster.launch(0);
             Waiting.untilDone(
                     "the first node waits for others",
