@@ -3,7 +3,7 @@ package io.covey.cluster.pacing;
 import java.util.Arrays;
 
 /**
- * Adapts how long a shard waits for each partition's response, as TCP does. An owner also executes the attempts that have
+ * Adapts how long a shard waits for each partition's response. An owner also executes the attempts that have
  * timed out, so with a fixed timeout the retries would keep an overloaded cluster overloaded [degraded progress]. Confined
  * to the shard's event loop.
  */
@@ -24,9 +24,12 @@ public final class ResponseTimeouts {
         return micros[partition];
     }
 
-    /** Allows the next attempt twice the time for which this one has waited, whether or not it got a response. */
-    public void waited(int partition, long waitedMicros) {
-        micros[partition] = Math.max(microsMin, Math.min(2 * waitedMicros, MICROS_MAX));
+    /**
+     * Allows the next attempt twice the time that a response took, even a late one. Silence does not raise the timeout,
+     * because it may mean that requests are dropped, and the next one must follow soon after that ends.
+     */
+    public void responded(int partition, long afterMicros) {
+        micros[partition] = Math.max(microsMin, Math.min(2 * afterMicros, MICROS_MAX));
     }
 
     /** Forgets the response times, because a member has left that may have caused them. */

@@ -76,6 +76,7 @@ public final class HazelcastBucketGateway implements BucketGateway {
         private final BatchCallback answer;
         private final List<byte[]> largePayloads;
         private final int abandonsBefore;
+        private long sentAtMicros;
 
         /** The size of the response if the owner has reported it as oversized, otherwise 0. */
         private long answerBytes;
@@ -98,7 +99,6 @@ public final class HazelcastBucketGateway implements BucketGateway {
         private final PartitionLocator.ThreadLocation place;
         private final List<Attempt> waiting = new ArrayList<>();
         private @Nullable List<Attempt> sent;
-        private long sentAtMicros;
         private long deadlineMicros;
         private boolean sendComes;
         private boolean pollComes;
@@ -197,15 +197,15 @@ public final class HazelcastBucketGateway implements BucketGateway {
             return;
         }
         List<OwnerBatchOperation.Part> parts = new ArrayList<>(sent.size());
+        long now = loop.monotonicMicros();
         long shortestTimeout = Long.MAX_VALUE;
         for (Attempt attempt : sent) {
+            attempt.sentAtMicros = now;
             parts.add(new OwnerBatchOperation.Part(attempt.partition, new EncodedBatch(attempt.batch)));
             shortestTimeout = Math.min(shortestTimeout, timeouts.micros(attempt.partition));
         }
         bundle.sent = sent;
-        bundle.sentAtMicros = loop.monotonicMicros();
-        bundle.deadlineMicros =
-                bundle.sentAtMicros + shortestTimeout + (transfer == null ? 0 : transfer.extraTimeoutMicros());
+        bundle.deadlineMicros = now + shortestTimeout + (transfer == null ? 0 : transfer.extraTimeoutMicros());
         awaited.add(bundle);
         watch();
         inFlightCount.incrementAndGet();
@@ -275,6 +275,10 @@ public final class HazelcastBucketGateway implements BucketGateway {
 
     private void onResponse(
             ThreadQueue bundle, List<Attempt> sent, @Nullable Object value, @Nullable Throwable failure) {
+        if (value != null && sent.getFirst().abandonsBefore == abandons) {
+            long micros = loop.monotonicMicros() - sent.getFirst().sentAtMicros;
+            sent.forEach(attempt -> timeouts.responded(attempt.partition, micros));
+        }
         if (bundle.sent != sent) {
             if (value != null) {
                 onLateResponse(sent, buckets.readAll(value));
@@ -284,14 +288,12 @@ public final class HazelcastBucketGateway implements BucketGateway {
         bundle.sent = null;
         awaited.remove(bundle);
         BatchResponse[] answers = value == null ? null : buckets.readAll(value);
-        long waitedMicros = loop.monotonicMicros() - bundle.sentAtMicros;
         int requeued = 0;
         for (int i = 0; i < sent.size(); i++) {
             Attempt attempt = sent.get(i);
             if (inFlight[attempt.partition] != attempt) {
                 continue;
             }
-            timeouts.waited(attempt.partition, waitedMicros);
             if (answers != null && answers[i] instanceof BatchResponse.Oversized oversized) {
                 attempt.answerBytes = oversized.bytes();
                 // The owner sends the first large result, so a newer batch must not get ahead of this one.
