@@ -210,9 +210,13 @@ class EventPairsTest {
             }
             case READMISSION -> {
                 faults.healDisk(OPERATED);
-                if (cluster.node(WITNESS)
-                        .log()
-                        .contains("excluding a degraded node: its disk operations are very slow or hang; node=node3")) {
+                // The votes may already have been cast.
+                Waiting.until(
+                        "the node is excluded or healthy",
+                        () -> !status().encode().matches(".*node_degraded[^}]*node3.*"));
+                // Either node can decide first.
+                String logs = cluster.node(WITNESS).log() + cluster.node(FAULTY).log();
+                if (logs.contains("excluding a degraded node: its disk operations are very slow or hang; node=node3")) {
                     Waiting.until("the node has joined", () -> joins() > joinsBefore);
                 }
             }
