@@ -24,6 +24,11 @@ public final class ResponseTimeouts {
         return micros[partition];
     }
 
+    /** Returns whether the partition's last response took longer than the shortest timeout. */
+    public boolean isSlow(int partition) {
+        return micros[partition] > 2 * microsMin;
+    }
+
     /**
      * Allows the next attempt twice the time that a response took, even a late one. Silence does not raise the timeout,
      * because it may mean that requests are dropped, and the next one must follow soon after that ends.

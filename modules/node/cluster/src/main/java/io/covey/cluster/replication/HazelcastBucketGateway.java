@@ -78,19 +78,12 @@ public final class HazelcastBucketGateway implements BucketGateway {
         private final int abandonsBefore;
         private long sentAtMicros;
 
-        /** The size of the response if the owner has reported it as oversized, otherwise 0. */
-        private long answerBytes;
-
         Attempt(int partition, Batch batch, BatchCallback answer, int abandonsBefore) {
             this.abandonsBefore = abandonsBefore;
             this.partition = partition;
             this.batch = batch;
             this.answer = answer;
             this.largePayloads = batch.largePayloads();
-        }
-
-        boolean isLarge() {
-            return answerBytes > 0 || !largePayloads.isEmpty();
         }
     }
 
@@ -156,7 +149,6 @@ public final class HazelcastBucketGateway implements BucketGateway {
             sentAlone[partition] &= batch.isRead();
             oversizedBytes[partition] = 0;
         }
-        attempt.answerBytes = oversizedBytes[partition];
         PartitionLocator.ThreadLocation place = buckets.owner(partition);
         if (place == null) {
             loop.submit(() -> {
@@ -166,8 +158,9 @@ public final class HazelcastBucketGateway implements BucketGateway {
             });
             return;
         }
-        ThreadQueue bundle =
-                sentAlone[partition] ? new ThreadQueue(place) : bundles.computeIfAbsent(place, ThreadQueue::new);
+        // A slow partition would delay the others. Large batches stay together, because they may share their payloads.
+        boolean isAlone = sentAlone[partition] || (timeouts.isSlow(partition) && !isLarge(attempt));
+        ThreadQueue bundle = isAlone ? new ThreadQueue(place) : bundles.computeIfAbsent(place, ThreadQueue::new);
         bundle.waiting.add(attempt);
         sendAtEndOfTurn(bundle);
     }
@@ -219,9 +212,13 @@ public final class HazelcastBucketGateway implements BucketGateway {
         }
     }
 
-    private static boolean hasLarge(List<Attempt> attempts) {
+    private boolean isLarge(Attempt attempt) {
+        return oversizedBytes[attempt.partition] > 0 || !attempt.largePayloads.isEmpty();
+    }
+
+    private boolean hasLarge(List<Attempt> attempts) {
         for (int i = 0; i < attempts.size(); i++) {
-            if (attempts.get(i).isLarge()) {
+            if (isLarge(attempts.get(i))) {
                 return true;
             }
         }
@@ -241,7 +238,7 @@ public final class HazelcastBucketGateway implements BucketGateway {
         List<Attempt> taken = new ArrayList<>();
         for (Attempt attempt : bundle.waiting) {
             if (taken.size() < OwnerBatchOperation.BATCHES_MAX
-                    && transfer.tryAdd(attempt.largePayloads, attempt.answerBytes)) {
+                    && transfer.tryAdd(attempt.largePayloads, oversizedBytes[attempt.partition])) {
                 taken.add(attempt);
             }
         }
@@ -295,7 +292,7 @@ public final class HazelcastBucketGateway implements BucketGateway {
                 continue;
             }
             if (answers != null && answers[i] instanceof BatchResponse.Oversized oversized) {
-                attempt.answerBytes = oversized.bytes();
+                oversizedBytes[attempt.partition] = oversized.bytes();
                 // The owner sends the first large result, so a newer batch must not get ahead of this one.
                 bundle.waiting.add(requeued++, attempt);
             } else if (answers != null) {

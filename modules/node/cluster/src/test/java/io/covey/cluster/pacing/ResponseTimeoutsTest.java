@@ -50,8 +50,10 @@ class ResponseTimeoutsTest {
         timeouts.responded(1, 4 * SECOND);
         assertThat(timeouts.micros(0)).isEqualTo(30 * SECOND);
         assertThat(timeouts.micros(1)).isEqualTo(8 * SECOND);
+        assertThat(timeouts.isSlow(0)).isTrue();
 
         timeouts.responded(0, 1_000);
+        assertThat(timeouts.isSlow(0)).isFalse();
         assertThat(timeouts.micros(0)).isEqualTo(SECOND);
         timeouts.reset();
         assertThat(timeouts.micros(1)).isEqualTo(SECOND);

@@ -19,10 +19,12 @@ import io.covey.testkit.GatewayResponse;
 import io.covey.testkit.TimeBounds;
 import io.covey.testkit.Timed;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,8 +78,8 @@ class MemberBatchesTest {
             GridMember owner = GridMember.of(cluster.owner(0).node.buckets().member());
             AtomicBoolean slow = new AtomicBoolean(true);
             // Every request queues behind at least one whole pause.
-            pauseRepeatedly(owner, slow);
-            pauseRepeatedly(owner, slow);
+            pauseRepeatedly(owner, 0, slow);
+            pauseRepeatedly(owner, 0, slow);
             try {
                 sender.confirm(0, sender.batch(0, append("slow/b", 1)));
                 sender.confirm(0, sender.batch(0, append("slow/b", 2)));
@@ -89,11 +91,53 @@ class MemberBatchesTest {
         }
     }
 
-    private static void pauseRepeatedly(GridMember member, AtomicBoolean slow) {
-        member.onPartitionThread(0, () -> {
+    @Test
+    @Timed
+    void aSlowBackupDoesNotDelayTheOtherPartitionsOfItsOwner() { // [degraded progress]
+        try (TestCluster cluster = TestCluster.of(3, 1)) {
+            List<Integer> sameThread = IntStream.range(0, TestMember.PARTITIONS)
+                    .boxed()
+                    .collect(Collectors.groupingBy(
+                            cluster.members.getFirst().node.buckets()::owner))
+                    .values()
+                    .stream()
+                    .max(Comparator.comparing(List::size))
+                    .orElseThrow();
+            int written = sameThread.get(0);
+            int read = sameThread.get(1); // a read needs no backup
+            TestMember sender = cluster.bystander(written);
+            session(sender, written, "client", "slow");
+            GridMember backup =
+                    GridMember.of(cluster.backup(written).node.buckets().member());
+            AtomicBoolean slow = new AtomicBoolean(true);
+            pauseRepeatedly(backup, written, slow);
+            pauseRepeatedly(backup, written, slow);
+            try {
+                sender.confirm(written, append("slow/b", 1));
+                Batch write = sender.batch(written, append("slow/b", 2));
+                var pending = GatewayResponse.submit(sender.gateway, sender.loop, written, write);
+
+                long begun = System.nanoTime();
+                sender.confirm(
+                        read, new Batch(sender.shard(), Batch.READ, 0, List.of(new Command.DescribeSession("other"))));
+                long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
+
+                TimeBounds.check("a read beside a slow partition", millis, 700);
+                pending.join();
+                sender.confirm(written, write);
+            } finally {
+                slow.set(false);
+            }
+
+            cluster.awaitEqualReplicas();
+        }
+    }
+
+    private static void pauseRepeatedly(GridMember member, int partition, AtomicBoolean slow) {
+        member.onPartitionThread(partition, () -> {
             if (slow.get()) {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1_200));
-                pauseRepeatedly(member, slow);
+                pauseRepeatedly(member, partition, slow);
             }
         });
     }
