@@ -22,13 +22,18 @@ final class SoakRewinds {
     private static final List<String> JOBS =
             IntStream.range(0, 40).mapToObj(i -> i + " ".repeat(16_000)).toList();
 
+    /** Histories are trimmed from 60 % of {@code storage.max-size}, and a failover raises the use by up to a third. */
+    private static final double DISK_USE_MAX = 0.4;
+
     private SoakRewinds() {}
 
-    static void rewindThroughAKill(SoakSite site) throws IOException, InterruptedException {
+    static void rewindThroughAKill(SoakSite site) throws Exception {
         if (site.options.distribution != null) {
             site.log("  skipped, because the run has its own distribution");
             return;
         }
+        SoakClientActions.returnTogether(site);
+        site.tasks.await("the disks have space for a history", () -> site.cluster.diskLimitUse() < DISK_USE_MAX);
         NodeProcess operator = site.cluster.node(site.drawNode());
         assertThat(operator.put(
                         GROUP, "{\"filter\": \"rewound/#\", \"strategy\": \"hash-topic\", \"history\": \"1h\"}"))
