@@ -11,6 +11,9 @@ final class SoakClientActions {
     /** The use of {@code storage.max-size} at which two of three nodes exceed it if they take over the third's replicas. */
     static final double BACKLOG = 0.75;
 
+    /** Above this use, the fair share shrinks to the size of the small queues, whose topics the ledger expects to work. */
+    private static final double BACKLOG_MAX = 0.82;
+
     private SoakClientActions() {}
 
     /** Returns the use of {@code storage.max-size} that must still fit after an added node has been drained. */
@@ -33,6 +36,17 @@ final class SoakClientActions {
             site.clients.bulk.forEach(publisher -> publisher.setFlooding(use < target));
             return use >= target;
         });
+    }
+
+    /** Brings back the consumers if long actions have let their backlog grow too far. */
+    static void limitBacklog(SoakSite site) throws IOException {
+        if (site.clients.intermittent.stream().anyMatch(SoakConsumer::isOffline)
+                && site.cluster.diskLimitUse() > BACKLOG_MAX) {
+            site.log("  the backlog has reached its maximum, so the consumers return");
+            for (SoakConsumer consumer : site.clients.intermittent) {
+                consumer.setOffline(false);
+            }
+        }
     }
 
     /** Brings back all consumers and targets. The next action runs while they drain their queues. */

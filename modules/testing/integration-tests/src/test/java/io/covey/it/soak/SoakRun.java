@@ -27,6 +27,7 @@ final class SoakRun {
             awaitPublishers();
             SoakResources baseline = SoakResources.measure(site.cluster);
             site.log("baseline: " + baseline);
+            site.tasks.repeat("limit the backlog", 5_000, () -> SoakClientActions.limitBacklog(site));
             runCycles(baseline);
         });
     }
