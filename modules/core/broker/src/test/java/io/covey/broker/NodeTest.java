@@ -3,6 +3,7 @@ package io.covey.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.broker.spi.NodeSettings;
+import io.covey.control.MembershipView;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.PubComp;
@@ -192,6 +193,30 @@ class NodeTest {
         TestCluster three = three(2, 100);
         three.time.pass(12_000);
         exchange(three, node(three, 1), node(three, 3));
+    }
+
+    /** An isolated node removes the others one by one, so its first view still has as many members as a quorum. */
+    @Test
+    void acknowledgementsWaitUntilAQuorumHasConfirmedADeparture() { // [no silent gap]
+        TestCluster three = three(2, 100);
+        three.time.pass(12_000);
+        node(three, 3).client().connect("s", true, 0).subscribe("a", QoS.AT_LEAST_ONCE);
+        TestClient publisher = node(three, 1).client().connect("p", true, 0);
+        three.time.pass(100);
+
+        three.lost = message -> true;
+        int before = publisher.publish("a", "before", QoS.AT_LEAST_ONCE);
+        three.time.pass(100);
+        node(three, 1).node.members(new MembershipView(100, List.of(1L, 2L), List.of()));
+        three.time.pass(100);
+        int after = publisher.publish("a", "after", QoS.AT_LEAST_ONCE);
+        three.time.pass(1_000);
+        assertThat(publisher.pubAcks()).isEmpty();
+
+        three.lost = message -> false;
+        three.remove(node(three, 3));
+        three.time.pass(1_000);
+        assertThat(publisher.pubAcks()).containsExactly(before, after);
     }
 
     /** The lease of a node that has ended in order would be valid for seconds; it has said that it makes no use of it. */

@@ -25,6 +25,7 @@ public final class NodeState {
     private volatile RouteTable routes = RouteTable.EMPTY;
     private volatile long leaseUntilMillis = NO_LEASE;
     private volatile AgreedTerm agreement = NOTHING_AGREED;
+    private volatile boolean awaitingAgreement;
     private volatile boolean serving;
     private volatile MembershipView members;
     private volatile Set<Long> departedLeaseHolders = Set.of();
@@ -75,6 +76,14 @@ public final class NodeState {
     public long bucketTerm(long monotonicMillis, long departureView) {
         AgreedTerm known = agreement;
         return known.view >= departureView && holdsLease(monotonicMillis) ? known.term : NO_TERM;
+    }
+
+    /**
+     * Returns whether a quorum has yet to confirm the latest member departure. This node may then be the isolated one, and
+     * the departed node may keep its clients. The flag is set before that node's routes are removed.
+     */
+    public boolean isAwaitingAgreement() {
+        return awaitingAgreement;
     }
 
     /** Returns whether the node may serve clients, which requires the lease and a fully loaded route table. */
@@ -165,10 +174,12 @@ public final class NodeState {
 
     void setAgreed(long viewNumber, long term) {
         agreement = new AgreedTerm(viewNumber, term);
+        awaitingAgreement = false;
     }
 
     void setNothingAgreed() {
         agreement = NOTHING_AGREED;
+        awaitingAgreement = true;
     }
 
     /** Sets whether the node may serve clients. */

@@ -101,6 +101,14 @@ final class PublishResponses {
 
     void finished(Publication publication) {
         boolean rejected = publication.refused != null || publication.violation != null;
+        if (status.isAwaitingAgreement()
+                && !rejected
+                && publication.message.qos() != QoS.AT_MOST_ONCE
+                && session.isOpen()) {
+            // [no silent gap] The transient sessions of a node that only seems to have left would miss the message.
+            publication.unconfirmedShards++;
+            status.whenAgreed(publication::shardConfirmed);
+        }
         if (publication.unconfirmedShards > 0 && !rejected && session.isOpen()) {
             // [no silent gap] Only this node could resend the message, so the publisher must keep it.
             awaitingShards = awaitingShards == null ? new ArrayDeque<>(2) : awaitingShards;

@@ -5,14 +5,18 @@ import io.covey.control.ControlPlane;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeState;
 import io.covey.protocol.Identity;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** Whether a shard may serve: it is running, and its node holds the lease. Confined to the shard's event loop. */
 public final class ShardStatus {
+    private static final int AGREEMENT_POLL_MICROS = 5_000;
 
     private final EventLoop loop;
     private final NodeState state;
     private final Consumer<String> endIncarnation;
+    private final List<Runnable> agreementWaiters = new ArrayList<>();
     private boolean leaseSeen;
     private boolean stopping;
     private boolean over;
@@ -57,6 +61,32 @@ public final class ShardStatus {
     /** Returns whether new clients are accepted. */
     public boolean takesClients() {
         return !over && !stopping && state.serving() && holdsLease() && mayAct();
+    }
+
+    /** Returns whether a quorum has yet to confirm the latest member departure. */
+    public boolean isAwaitingAgreement() {
+        return state.isAwaitingAgreement();
+    }
+
+    /** Runs the callback later, once a quorum has confirmed all departures. It never runs if the shard stops first. */
+    public void whenAgreed(Runnable agreed) {
+        if (agreementWaiters.isEmpty()) {
+            loop.schedule(AGREEMENT_POLL_MICROS, this::pollAgreement);
+        }
+        agreementWaiters.add(agreed);
+    }
+
+    private void pollAgreement() {
+        if (over) {
+            return;
+        }
+        if (isAwaitingAgreement()) {
+            loop.schedule(AGREEMENT_POLL_MICROS, this::pollAgreement);
+            return;
+        }
+        List<Runnable> waiters = List.copyOf(agreementWaiters);
+        agreementWaiters.clear();
+        waiters.forEach(Runnable::run);
     }
 
     public boolean isOver() {
