@@ -133,6 +133,15 @@ public final class TestCluster {
             state.setLeaseUntil(NodeState.NO_LEASE);
         }
 
+        /** Sets whether a quorum has confirmed the latest departure. */
+        public void setAgreed(boolean agreed) {
+            if (agreed) {
+                state.setAgreed(views, 1);
+            } else {
+                state.setNothingAgreed();
+            }
+        }
+
         public TestClient client() {
             return client(0);
         }

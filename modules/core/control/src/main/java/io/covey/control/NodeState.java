@@ -172,12 +172,12 @@ public final class NodeState {
         leaseUntilMillis = monotonicMillis;
     }
 
-    void setAgreed(long viewNumber, long term) {
+    public void setAgreed(long viewNumber, long term) {
         agreement = new AgreedTerm(viewNumber, term);
         awaitingAgreement = false;
     }
 
-    void setNothingAgreed() {
+    public void setNothingAgreed() {
         agreement = NOTHING_AGREED;
         awaitingAgreement = true;
     }

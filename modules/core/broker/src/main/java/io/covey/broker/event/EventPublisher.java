@@ -172,7 +172,7 @@ public final class EventPublisher extends InternalPublisher {
         if (channelled) { // the next page may come from another shard, and must not overtake this one
             context.whenReceived(done);
         } else {
-            done.run();
+            context.status().whenAgreed(done);
         }
     }
 

@@ -39,7 +39,7 @@ public abstract class InternalPublisher implements PublicationOwner {
 
         /** Runs the callback, possibly immediately, once the other shards have all publications so far, or have left. */
         public void whenReceived(Runnable received) {
-            path.fanOut.whenReceived(received);
+            path.fanOut.whenReceived(() -> status.whenAgreed(received));
         }
     }
 

@@ -105,7 +105,6 @@ final class PublishResponses {
                 && !rejected
                 && publication.message.qos() != QoS.AT_MOST_ONCE
                 && session.isOpen()) {
-            // [no silent gap] The transient sessions of a node that only seems to have left would miss the message.
             publication.unconfirmedShards++;
             status.whenAgreed(publication::shardConfirmed);
         }

@@ -6,6 +6,7 @@ import io.covey.broker.lane.Lanes;
 import io.covey.broker.publish.Publication;
 import io.covey.broker.publish.StageHook;
 import io.covey.broker.publish.Violation;
+import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.waiting.PublishWait;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.EventCommand;
@@ -29,6 +30,7 @@ final class IdempotentPublish implements StageHook {
             "the " + Message.ID_PROPERTY + " was recently used for another message on this topic; use a new one");
 
     private final EventLoop loop;
+    private final ShardStatus status;
     private final Lanes lanes;
     private final Consumer<Runnable> whenReceived;
     private final Publication publication;
@@ -40,9 +42,15 @@ final class IdempotentPublish implements StageHook {
     private boolean lacksSpace;
 
     private IdempotentPublish(
-            EventLoop loop, Lanes lanes, Consumer<Runnable> whenReceived, Publication publication, String id) {
+            EventLoop loop,
+            ShardStatus status,
+            Lanes lanes,
+            Consumer<Runnable> whenReceived,
+            Publication publication,
+            String id) {
         Message message = publication.message;
         this.loop = loop;
+        this.status = status;
         this.lanes = lanes;
         this.whenReceived = whenReceived;
         this.publication = publication;
@@ -54,8 +62,13 @@ final class IdempotentPublish implements StageHook {
 
     /** Suspends an admitted publication until its id has a number. */
     static void begin(
-            EventLoop loop, Lanes lanes, Consumer<Runnable> whenReceived, Publication publication, String id) {
-        IdempotentPublish hook = new IdempotentPublish(loop, lanes, whenReceived, publication, id);
+            EventLoop loop,
+            ShardStatus status,
+            Lanes lanes,
+            Consumer<Runnable> whenReceived,
+            Publication publication,
+            String id) {
+        IdempotentPublish hook = new IdempotentPublish(loop, status, lanes, whenReceived, publication, id);
         publication.attach(hook);
         Runnable resume = publication.suspend(PublishWait.MESSAGE_ID);
         publication.joinRequest(hook.proposePublisher());
@@ -103,9 +116,9 @@ final class IdempotentPublish implements StageHook {
         if (completes) {
             publication.addStep();
             if (publication.isChannelled()) { // completion raises the floor, below which other shards drop the message
-                whenReceived.accept(this::complete);
+                whenReceived.accept(() -> status.whenAgreed(this::complete));
             } else {
-                complete();
+                status.whenAgreed(this::complete);
             }
         }
         return completes;

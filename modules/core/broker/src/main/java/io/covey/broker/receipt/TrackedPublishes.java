@@ -81,7 +81,7 @@ public final class TrackedPublishes implements PublishFeatures.Receipts {
     public void deduplicate(Publication publication) {
         String id = Message.idOf(publication.message.properties());
         if (id != null && publication.message.qos() != QoS.AT_MOST_ONCE) {
-            IdempotentPublish.begin(loop, lanes, whenReceived, publication, id);
+            IdempotentPublish.begin(loop, status, lanes, whenReceived, publication, id);
         } else {
             publication.joinRequest(publication.publisher);
         }

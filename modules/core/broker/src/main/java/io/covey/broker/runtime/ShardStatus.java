@@ -68,9 +68,16 @@ public final class ShardStatus {
         return state.isAwaitingAgreement();
     }
 
-    /** Runs the callback later, once a quorum has confirmed all departures. It never runs if the shard stops first. */
+    /**
+     * Runs the callback, possibly immediately, once a quorum has confirmed all departures. Until then, the transient
+     * sessions of a node that only seems to have left may lack a message [no silent gap].
+     */
     public void whenAgreed(Runnable agreed) {
         if (agreementWaiters.isEmpty()) {
+            if (!isAwaitingAgreement()) {
+                agreed.run();
+                return;
+            }
             loop.schedule(AGREEMENT_POLL_MICROS, this::pollAgreement);
         }
         agreementWaiters.add(agreed);

@@ -13,6 +13,7 @@ import io.covey.broker.spi.NodeSettings;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.DelayedCommand;
+import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.deduplication.MessageIds;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.settings.DelayedSettings;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A retry keeps its message id, and a REST publish with an id reaches each receiver once [exactly once]. */
 @NullMarked
@@ -46,6 +48,7 @@ class MessageIdsTest {
     private final TestClient persistent = second.client().connect("persistent", false, 3_600);
     private final TestClient live = second.client().connect("transient", true, 0);
     private int requests;
+    private int publishedRecords;
 
     @BeforeEach
     void subscribe() {
@@ -74,6 +77,36 @@ class MessageIdsTest {
         assertThat(persistent.payloads()).containsExactly("stop");
         assertThat(live.payloads()).containsExactly("stop");
         assertThat(cluster.buckets.replicasAreEqual()).isTrue();
+    }
+
+    /** The node may be isolated, and a retry on another node must then reach the receivers whose routes it has removed. */
+    @ParameterizedTest
+    @ValueSource(strings = {"cmd", "without/route"})
+    void anIdIsCompletedOnlyOnceAQuorumHasConfirmedADeparture(String topic) { // [no silent gap]
+        TestClient request = connect(first);
+        first.setAgreed(false);
+        request.packet(packet(topic, "1", "stop"));
+        cluster.time.pass(1_000);
+        assertThat(cluster.buckets.commands(EventCommand.ClaimMessageId.class))
+                .isNotEmpty()
+                .noneMatch(EventCommand.ClaimMessageId::complete);
+
+        first.setAgreed(true);
+        cluster.time.pass(100);
+
+        assertThat(request.all(PubAck.class)).hasSize(1);
+    }
+
+    @Test
+    void aRecordIsPublishedOnlyOnceAQuorumHasConfirmedADeparture() { // [no silent gap]
+        first.setAgreed(false);
+        publishRecord(first, 1);
+        assertThat(publishedRecords).isZero();
+
+        first.setAgreed(true);
+        cluster.time.pass(100);
+
+        assertThat(publishedRecords).isOne();
     }
 
     /** The client id selects the queue of a sink and the part of a spread group, and only that one has the id. */
@@ -261,9 +294,11 @@ class MessageIdsTest {
         cluster.time.pass(100);
     }
 
-    private static final class Accepted implements SinkPort.RepublishCallback {
+    private final class Accepted implements SinkPort.RepublishCallback {
         @Override
-        public void published() {}
+        public void published() {
+            publishedRecords++;
+        }
 
         @Override
         public void rejected(int published, QuotaReason reason) {
