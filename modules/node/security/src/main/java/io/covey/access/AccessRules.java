@@ -118,6 +118,7 @@ public final class AccessRules implements AccessControl {
     }
 
     private void use(Map<String, ListenerAcl> acls, @Nullable HttpAclService current) {
+        service = current; // before the history, which alone would disconnect the clients
         if (current != null) {
             history.recordRules(AclHistory.ALL_CLIENTS);
         }
@@ -126,7 +127,6 @@ public final class AccessRules implements AccessControl {
             history.recordRules(AclHistory.ofListener(listener));
         }
         listeners = acls;
-        service = current;
         revision.incrementAndGet();
     }
 
@@ -162,20 +162,25 @@ public final class AccessRules implements AccessControl {
             }
             return null;
         }
-        RuleSource current = source;
-        WithoutRules fallback = current.rules().unconfigured;
-        boolean isCovered = fallback == null
+        String reason = isCovered(client) ? null : refusalWithoutRules(listener, method);
+        // A reload may have added the first rules, and their history, since the first check.
+        return reason == null || isCovered(client) ? null : reason;
+    }
+
+    private boolean isCovered(ClientIdentity client) {
+        WithoutRules fallback = source.rules().unconfigured;
+        return fallback == null
                 || fallback.alwaysAllowed()
                 || service != null
                 || client.attributes().containsKey(ClientIdentity.RULES);
-        if (isCovered) {
-            return null;
-        }
+    }
+
+    private @Nullable String refusalWithoutRules(String listener, String method) {
         if (history.hasHadRules(AclHistory.ALL_CLIENTS)
                 || history.hasHadRules(AclHistory.ofListener(listener))
                 || (!method.isEmpty() && history.hasHadRules(AclHistory.AUTHENTICATED))
                 || (method.isEmpty() && !listener.isEmpty() && history.hasHadRules(AclHistory.ANONYMOUS))
-                || (current.isOverridden && history.hasHadRules(AclHistory.WHILE_OVERRIDDEN))) {
+                || (source.isOverridden && history.hasHadRules(AclHistory.WHILE_OVERRIDDEN))) {
             return "no ACL rule applies to the client";
         }
         return history.hasHadRules(method) ? "the credentials have no ACL rules, but those of others do" : null;
@@ -238,9 +243,8 @@ public final class AccessRules implements AccessControl {
 
     @Override
     public void change(Configuration configuration) {
-        RuleSource next = RuleSource.of(configuration);
+        source = RuleSource.of(configuration); // before the history, which alone would disconnect the clients
         recordRules(configuration);
-        source = next;
         revision.incrementAndGet();
     }
 

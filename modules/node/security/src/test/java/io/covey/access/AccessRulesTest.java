@@ -91,6 +91,33 @@ class AccessRulesTest {
         assertThat(ann.mayPublish("b", QoS.AT_MOST_ONCE, false)).isTrue();
     }
 
+    /** A new record in the history makes the node check its connected clients immediately. */
+    @ParameterizedTest
+    @ValueSource(strings = {"access.rules=allow all b", "access.http.url=http://127.0.0.1:1/"})
+    void addingTheFirstRulesDisconnectsNobody(String assignment) {
+        AclHistory recorded = AclHistory.inMemory();
+        List<Runnable> checks = new ArrayList<>();
+        AccessControl rules = AccessRules.open(configuration(), DenialListener.NONE, new AclHistory() {
+            @Override
+            public boolean hasHadRules(String scope) {
+                return recorded.hasHadRules(scope);
+            }
+
+            @Override
+            public void recordRules(String scope) {
+                recorded.recordRules(scope);
+                checks.forEach(Runnable::run);
+            }
+        });
+        checks.add(() -> assertThat(rules.refusal(ANN, "tcp", "")).isNull());
+
+        rules.change(configuration(assignment));
+        rules.prepareSources(configuration(assignment)).apply();
+
+        assertThat(recorded.hasHadRules(AclHistory.ALL_CLIENTS)).isTrue();
+        rules.prepareSources(configuration()).apply(); // closes the service
+    }
+
     @Test
     void theFirstRuleAndTheRemovalOfTheLastApplyToConnectedClients() {
         AccessControl rules = open();
