@@ -105,7 +105,7 @@ final class PublishResponses {
                 && !rejected
                 && publication.message.qos() != QoS.AT_MOST_ONCE
                 && session.isOpen()) {
-            publication.unconfirmedShards++;
+            publication.unconfirmedShards++; // [no silent gap]
             status.whenAgreed(publication::shardConfirmed);
         }
         if (publication.unconfirmedShards > 0 && !rejected && session.isOpen()) {

@@ -75,7 +75,8 @@ final class RepublishBatch extends InternalPublisher {
             QuotaReason rejection = each.rejection();
             if (rejection != null) {
                 publications.subList((int) each.token, publications.size()).forEach(this::reportMissing);
-                callback.rejected((int) each.token, rejection);
+                // [no silent gap] The caller does not retry what precedes the rejected message.
+                context.whenReceived(() -> callback.rejected((int) each.token, rejection));
                 return;
             }
             each.bill();

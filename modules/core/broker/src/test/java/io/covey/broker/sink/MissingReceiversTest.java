@@ -89,6 +89,23 @@ class MissingReceiversTest implements SinkPort.RepublishCallback {
         assertThat(back.payloads()).containsExactly("first", "second");
     }
 
+    /** The caller completes what precedes a rejected message, and retries that one only for the missing receivers. */
+    @Test
+    void aRejectionIsReportedOnlyOnceAQuorumHasConfirmedADeparture() { // [no silent gap]
+        TestClient full = node.client().connect("full", false, 3_600);
+        full.subscribe("t", QoS.AT_LEAST_ONCE);
+        full.disconnect();
+        publish("first", null);
+
+        node.setAgreed(false);
+        publish("second", null);
+        assertThat(outcomes).containsExactly("published");
+
+        node.setAgreed(true);
+        cluster.time.pass(100);
+        assertThat(outcomes).containsExactly("published", "rejected");
+    }
+
     @Test
     void aReplayForThePartOfAnEarlierGroupGoesToTheCurrentGroup() {
         TestClient member = node.client().connect("member", false, 3_600);
