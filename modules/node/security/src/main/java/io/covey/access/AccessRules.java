@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -41,6 +42,10 @@ public final class AccessRules implements AccessControl {
 
     private volatile RuleSource source;
     private volatile @Nullable HttpAclService service;
+
+    /** A source without rules, which takes effect together with the service that the same reload adds. */
+    private volatile @Nullable RuleSource awaitingService;
+
     private final DenialPolicy denialPolicy;
     private final AclHistory history;
     private final AtomicInteger revision = new AtomicInteger();
@@ -119,6 +124,8 @@ public final class AccessRules implements AccessControl {
 
     private void use(Map<String, ListenerAcl> acls, @Nullable HttpAclService current) {
         service = current; // before the history, which alone would disconnect the clients
+        source = Objects.requireNonNullElse(awaitingService, source);
+        awaitingService = null;
         if (current != null) {
             history.recordRules(AclHistory.ALL_CLIENTS);
         }
@@ -187,10 +194,12 @@ public final class AccessRules implements AccessControl {
     }
 
     private Fallback fallback(ClientIdentity client) {
-        if (service != null) {
+        boolean hadService = service != null;
+        boolean isAccepted = refusal(client, "", "") == null;
+        if (hadService || service != null) { // a reload may add or remove it during the check
             return Fallback.DENIED;
         }
-        return refusal(client, "", "") == null ? Fallback.UNRESTRICTED : Fallback.DISCONNECTED;
+        return isAccepted ? Fallback.UNRESTRICTED : Fallback.DISCONNECTED;
     }
 
     @Override
@@ -243,8 +252,17 @@ public final class AccessRules implements AccessControl {
 
     @Override
     public void change(Configuration configuration) {
-        source = RuleSource.of(configuration); // before the history, which alone would disconnect the clients
-        recordRules(configuration);
+        RuleSource next = RuleSource.of(configuration);
+        awaitingService = null;
+        if (next.rules().unconfigured == null) {
+            source = next; // before the history, which alone would disconnect the clients
+            recordRules(configuration);
+        } else if (service == null && !configuration.get(AccessKeys.HTTP_URL).isEmpty()) {
+            awaitingService = next;
+        } else {
+            recordRules(configuration); // before the source, which alone would leave the clients unrestricted
+            source = next;
+        }
         revision.incrementAndGet();
     }
 

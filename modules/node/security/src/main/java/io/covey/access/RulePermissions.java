@@ -100,10 +100,9 @@ final class RulePermissions implements Permissions {
     }
 
     private @Nullable ClientRules own() {
-        Rules now = source.get();
-        if (now != rules && !awaitsDisconnect(now)) {
+        // The fallback reads the source too, so its result is valid only if the source is unchanged afterwards.
+        for (Rules now = source.get(); now != rules && !awaitsDisconnect(now); now = source.get()) {
             rules = now;
-
             own = select(now);
             publishedAs = -Math.abs(publishedAs); // matches no operation, and a preview can still read it
             received = "";

@@ -36,6 +36,9 @@ class AccessRulesTest {
 
     private Path file = Path.of("");
     private final List<String> refusals = new ArrayList<>();
+    private final AclHistory recorded = AclHistory.inMemory();
+    private final List<Runnable> checks = new ArrayList<>();
+    private final List<Runnable> duringNextRead = new ArrayList<>();
 
     @BeforeEach
     void nameFile() {
@@ -95,20 +98,7 @@ class AccessRulesTest {
     @ParameterizedTest
     @ValueSource(strings = {"access.rules=allow all b", "access.http.url=http://127.0.0.1:1/"})
     void addingTheFirstRulesDisconnectsNobody(String assignment) {
-        AclHistory recorded = AclHistory.inMemory();
-        List<Runnable> checks = new ArrayList<>();
-        AccessControl rules = AccessRules.open(configuration(), DenialListener.NONE, new AclHistory() {
-            @Override
-            public boolean hasHadRules(String scope) {
-                return recorded.hasHadRules(scope);
-            }
-
-            @Override
-            public void recordRules(String scope) {
-                recorded.recordRules(scope);
-                checks.forEach(Runnable::run);
-            }
-        });
+        AccessControl rules = openWithChecks(configuration());
         checks.add(() -> assertThat(rules.refusal(ANN, "tcp", "")).isNull());
 
         rules.change(configuration(assignment));
@@ -116,6 +106,68 @@ class AccessRulesTest {
 
         assertThat(recorded.hasHadRules(AclHistory.ALL_CLIENTS)).isTrue();
         rules.prepareSources(configuration()).apply(); // closes the service
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void replacingTheRulesWithAServiceLeavesNoGap(boolean allowsWithoutRules) {
+        AccessControl rules = open("access.rules=allow all b");
+        Permissions ann = permissions(rules, ANN);
+        Configuration next = configuration(
+                "access.http.url=http://127.0.0.1:1/", "access.allow-without-rules=" + allowsWithoutRules);
+
+        rules.change(next);
+
+        assertThat(rules.refusal(ANN, "tcp", "")).isNull();
+        assertThat(rights(ann, "a")).containsOnly(false);
+
+        rules.prepareSources(next).apply();
+
+        assertThat(rights(ann, "b")).containsOnly(false);
+        rules.prepareSources(configuration()).apply(); // closes the service
+    }
+
+    @Test
+    void replacingAnOverrideWithAnEmptyListLeavesNobodyUnrestricted() {
+        AccessControl rules = openWithChecks(configuration().withOverrides(Map.of("access.rules", "allow all b")));
+        Permissions ann = permissions(rules, ANN);
+        checks.add(() -> assertThat(rights(ann, "a")).containsOnly(false));
+
+        rules.change(configuration("access.rules="));
+
+        assertThat(recorded.hasHadRules(AclHistory.ALL_CLIENTS)).isTrue();
+        assertThat(rights(ann, "a")).containsOnly(false);
+    }
+
+    @Test
+    void rulesThatReturnDuringACheckApplyToIt() {
+        AccessControl rules = openWithChecks(configuration("access.rules=allow all b"));
+        Permissions ann = permissions(rules, ANN);
+        rules.change(configuration());
+        duringNextRead.add(() -> rules.change(configuration("access.rules=allow all c")));
+
+        assertThat(publishes(ann, "a")).isFalse();
+        assertThat(duringNextRead).isEmpty();
+    }
+
+    /** Opens rules whose history runs {@link #checks} before and after each record. */
+    private AccessControl openWithChecks(Configuration configuration) {
+        return AccessRules.open(configuration, DenialListener.NONE, new AclHistory() {
+            @Override
+            public boolean hasHadRules(String scope) {
+                if (!duringNextRead.isEmpty()) {
+                    duringNextRead.removeFirst().run();
+                }
+                return recorded.hasHadRules(scope);
+            }
+
+            @Override
+            public void recordRules(String scope) {
+                checks.forEach(Runnable::run);
+                recorded.recordRules(scope);
+                checks.forEach(Runnable::run);
+            }
+        });
     }
 
     @Test
