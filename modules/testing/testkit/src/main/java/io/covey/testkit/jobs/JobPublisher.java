@@ -28,7 +28,7 @@ final class JobPublisher extends SimulatedClient {
     /** The payloads that the cluster has acknowledged. */
     final List<String> acknowledged = new ArrayList<>();
 
-    /** Those of them that had a subscriber. */
+    /** Those of them that are known to have had a subscriber. */
     final List<String> routed = new ArrayList<>();
 
     /** How often each payload was sent. The group may have one message for each transmission. */
@@ -92,11 +92,15 @@ final class JobPublisher extends SimulatedClient {
 
     private void responded(int packetId, ReasonCode reason) {
         Publish job = inFlight.remove(packetId);
-        if (job != null && !reason.isError()) {
-            acknowledged.add(new String(job.payload(), StandardCharsets.UTF_8));
+        if (job == null || reason.isError()) {
+            return;
         }
-        if (job != null && reason == ReasonCode.SUCCESS && version.isV5()) {
-            routed.add(new String(job.payload(), StandardCharsets.UTF_8));
+        String payload = new String(job.payload(), StandardCharsets.UTF_8);
+        acknowledged.add(payload);
+        // A resent QoS 2 message gets Success without a subscriber too, because its first attempt may have had one.
+        boolean provesSubscriber = qos != QoS.EXACTLY_ONCE || transmissions.getOrDefault(payload, 0) == 1;
+        if (reason == ReasonCode.SUCCESS && version.isV5() && provesSubscriber) {
+            routed.add(payload);
         }
     }
 
