@@ -47,7 +47,7 @@ step_fleet() {
   upgrade --set replicaCount=5
   await_rollout
   await_balanced 5
-  upgrade --set config.mqtt.max-packet-size=262144
+  documented 'kubectl -n mqtt rollout restart statefulset/mqtt-covey'
   await_rollout
   await_balanced 5
   in_fleet touch /tmp/stop </dev/null
