@@ -7,10 +7,7 @@ in_outside() { kubectl -n "$namespace" exec -i outside -- "$@"; }
 
 # Runs an S3 server and Kafka in one pod, from the programs of this machine. Sets OUTSIDE to its address.
 start_outside() { # s3, or all for Kafka too
-  kubectl -n "$namespace" run outside --image "$image" --image-pull-policy IfNotPresent --restart Never \
-    --overrides '{"spec":{"terminationGracePeriodSeconds":1,"enableServiceLinks":false}}' --command -- \
-    sh -c 'cd /tmp; until [ -f complete ]; do sleep 0.2; done; exec sh -ea start.sh' >&2
-  kubectl -n "$namespace" wait --for=condition=Ready pod/outside --timeout=300s >&2
+  start_pod outside 'cd /tmp; until [ -f complete ]; do sleep 0.2; done; exec sh -ea start.sh'
   OUTSIDE=$(kubectl -n "$namespace" get pod outside -o 'jsonpath={.status.podIP}')
   rm -rf outside && mkdir -p outside/{lib,s3}
   printf 'AWS_ACCESS_KEY_ID=covey\nAWS_SECRET_ACCESS_KEY=%s\n' "$(openssl rand -hex 16)" | tee s3.env >outside/s3.env
@@ -68,7 +65,7 @@ config:
   sinks:
     orders: {type: kafka, servers: "$OUTSIDE:9092", topics: ["orders/#", "pumps/#"], topic: orders, key: "\${topic}"}
   sources:
-    orders: {servers: "$OUTSIDE:9092", topics: orders, topic: "commands/\${key}"}
+    orders: {servers: "$OUTSIDE:9092", topics: orders, topic: "commands/\${key/#}"}
 YAML
   local ENDPOINT=http://$OUTSIDE:8333
   documented 'echo "RCLONE_CRYPT_PASSWORD=$(openssl rand -hex 32 | rclone obscure -)" >>s3.env'

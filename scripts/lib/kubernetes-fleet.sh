@@ -6,15 +6,13 @@ fleet_devices=10000
 in_fleet() { kubectl -n "$namespace" exec -i fleet -- "$@"; }
 
 start_fleet() {
-  kubectl -n "$namespace" run fleet --image "$image" --image-pull-policy IfNotPresent --restart Never \
-    --overrides '{"spec":{"terminationGracePeriodSeconds":1,"enableServiceLinks":false}}' --command -- sh -c "
+  start_pod fleet "
     cd /tmp
     until [ -f complete ]; do sleep 0.2; done
     java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx512m -cp 'classes:lib/*' io.covey.benchmarks.LoadDriver fleet \
       --nodes mqtt-covey:1883 --devices $fleet_devices --period 10000 --group --seconds 3600 --stop-file stop >log 2>&1
     echo \$? >status
-    exec sleep 86400" >&2
-  kubectl -n "$namespace" wait --for=condition=Ready pod/fleet --timeout=300s >&2
+    exec sleep 86400"
   tar -c -C "$root/modules/testing/benchmarks/target" classes lib | in_fleet tar -x -C /tmp
   in_fleet touch /tmp/complete </dev/null
 }
