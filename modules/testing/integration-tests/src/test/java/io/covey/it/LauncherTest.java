@@ -98,6 +98,8 @@ class LauncherTest {
         Map<String, String> tellsClasses = Map.of("COVEY_JAVA_OPTS", "-Xlog:class+load");
         assertThat(end(begin("", tellsClasses, launcher.toString(), "start", "--help")))
                 .contains("Usage: covey start", "io.covey.cli.Main source: shared objects file");
+        assertThat(end(begin("", tellsClasses, launcher.toString(), "status", "--help")))
+                .contains("Usage: covey status", "io.covey.cli.Main source: shared objects file");
     }
 
     /** Also where the user may not raise priorities, of which Java would warn. */
