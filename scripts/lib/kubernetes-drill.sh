@@ -43,6 +43,8 @@ TEXT
 
 weed_shell() { in_outside timeout 60 /tmp/weed shell "-master=$OUTSIDE:9333" <<<"$1"; }
 
+backup_files() { weed_shell 'fs.ls /buckets/backups/mqtt' | grep -o '[^ ]*\.backup\.bin$'; }
+
 total() { # METRIC [LABEL="VALUE"]: its sum over the three pods of $namespace
   local number
   for number in 0 1 2; do
@@ -99,7 +101,7 @@ check_copy() {
 step_drill() {
   local files
   prepare_production
-  files=$(weed_shell 'fs.ls /buckets/backups/mqtt' | grep '\.backup$')
+  files=$(backup_files) || fail "the bucket has no encrypted file"
   documented 'kubectl create namespace drill'
   drilling=yes
   documented 'kubectl -n drill create secret generic mqtt-s3 --from-env-file=s3.env'
@@ -112,5 +114,5 @@ step_drill() {
   documented 'kubectl delete namespace drill' --timeout=300s
   drilling=
   eventually 60 has_commands 6
-  [ "$(weed_shell 'fs.ls /buckets/backups/mqtt' | grep '\.backup$')" = "$files" ] || fail "the drill changed the backup files"
+  [ "$(backup_files)" = "$files" ] || fail "the drill changed the backup files"
 }

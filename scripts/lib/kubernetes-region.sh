@@ -73,7 +73,7 @@ lose_region() {
 
 expect_encrypted_files() {
   local files
-  files=$(namespace=drill weed_shell 'fs.ls /buckets/backups/mqtt' | grep -o '[^ ]*\.backup\.bin$') || fail "the bucket has no encrypted file"
+  files=$(namespace=drill backup_files) || fail "the bucket has no encrypted file"
   namespace=drill weed_shell "fs.cat /buckets/backups/mqtt/${files##*$'\n'}" >stored.bin
   if ! grep -qa RCLONE stored.bin || grep -qaE 'COVEYBAK|confidential' stored.bin; then fail "the file is not encrypted"; fi
   measured+=("region: a file has $(($(wc -c <stored.bin) / 1000000)) MB, with $region_sessions sessions of $region_broadcasts messages")
