@@ -26,7 +26,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -49,6 +51,8 @@ final class OwnersFixture {
     private static final long TEN_YEARS_SECONDS = 315_360_000;
     private static final int NOT_AUTHORIZED = 0x87;
     private static final int SPILLED = 400;
+    private static final int QUEUE_LIMIT = 500;
+    private static final int RETAINED = 1_200;
     private static final String PADDING = "x".repeat(16_000);
 
     private final Path directory;
@@ -65,6 +69,7 @@ final class OwnersFixture {
                 "access.rules=deny subscribe inbox/+/secret; " + RULES,
                 "mqtt.receipt-topics=tracked/#",
                 "mqtt.bucket.bytes=16MB",
+                "mqtt.queue.messages=" + QUEUE_LIMIT,
                 "mqtt.last-seen.retention=" + TEN_YEARS_SECONDS,
                 "validations.numbers.topics=numbers/#",
                 "validations.numbers.schema={\"type\": \"number\"}");
@@ -89,6 +94,7 @@ final class OwnersFixture {
         storeWithheld(stage, sender);
         storeRewind(stage, sender);
         storeRecall(stage, sender);
+        storeRetainedCursor(stage, sender);
         storeDeadLetters(stage, sender);
         assertThat(importSession(stage)).contains("\"imported\"");
         storeRehashedUser(stage);
@@ -104,6 +110,7 @@ final class OwnersFixture {
             checkOwners(stage);
             checkRewind(stage);
             checkRecall(stage);
+            checkRetainedCursor(stage);
             checkDeadLetters(stage);
             checkImport(stage);
             checkRehashedUser(stage);
@@ -223,6 +230,29 @@ final class OwnersFixture {
             }
         }
         device.quiet().disconnect();
+    }
+
+    /** Leaves a subscription with more retained messages than its session's queue holds. */
+    private void storeRetainedCursor(String stage, Wire sender) throws IOException {
+        String id = "cursor-" + stage;
+        for (int n = 0; n < RETAINED; n++) {
+            sender.retain(id + "/" + n, Integer.toString(n), 1);
+        }
+        Wire reader = probe.accepted(durable(id).with(Prop.receiveMaximum(1))).subscribe(id + "/#", 1);
+        reader.next(Packet.PUBLISH);
+        reader.disconnect();
+    }
+
+    private void checkRetainedCursor(String stage) throws IOException {
+        Wire reader = probe.accepted(durable("cursor-" + stage), true);
+        Set<String> topics = new HashSet<>();
+        while (topics.size() < RETAINED) {
+            Packet message = reader.next(Packet.PUBLISH);
+            assertThat(message.topic()).isEqualTo("cursor-" + stage + "/" + message.text());
+            assertThat(topics.add(message.topic())).as(message.topic()).isTrue();
+            reader.accept(message);
+        }
+        reader.quiet().disconnect();
     }
 
     /** Leaves an interrupted job and the backlog of an abandoned group, and an invalid message. */
