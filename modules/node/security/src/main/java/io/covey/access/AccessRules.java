@@ -254,11 +254,14 @@ public final class AccessRules implements AccessControl {
     public void change(Configuration configuration) {
         RuleSource next = RuleSource.of(configuration);
         awaitingService = null;
-        if (next.rules().unconfigured == null) {
+        WithoutRules without = next.rules().unconfigured;
+        boolean addsService =
+                service == null && !configuration.get(AccessKeys.HTTP_URL).isEmpty();
+        if (without != null && addsService) {
+            awaitingService = next;
+        } else if (without == null || without.alwaysAllowed()) {
             source = next; // before the history, which alone would disconnect the clients
             recordRules(configuration);
-        } else if (service == null && !configuration.get(AccessKeys.HTTP_URL).isEmpty()) {
-            awaitingService = next;
         } else {
             recordRules(configuration); // before the source, which alone would leave the clients unrestricted
             source = next;

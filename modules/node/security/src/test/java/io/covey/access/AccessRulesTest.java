@@ -140,6 +140,16 @@ class AccessRulesTest {
     }
 
     @Test
+    void anEmptyListThatAllowsClientsWithoutRulesDisconnectsNobody() {
+        AccessControl rules = openWithChecks(configuration());
+        checks.add(() -> assertThat(rules.refusal(ANN, "tcp", "")).isNull());
+
+        rules.change(configuration("access.rules=", "access.allow-without-rules=true"));
+
+        assertThat(recorded.hasHadRules(AclHistory.ALL_CLIENTS)).isTrue();
+    }
+
+    @Test
     void rulesThatReturnDuringACheckApplyToIt() {
         AccessControl rules = openWithChecks(configuration("access.rules=allow all b"));
         Permissions ann = permissions(rules, ANN);
