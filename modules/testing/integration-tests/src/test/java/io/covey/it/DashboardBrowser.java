@@ -152,7 +152,8 @@ public final class DashboardBrowser implements AutoCloseable {
                         .flatMap(each -> each.findElements(By.cssSelector("input, textarea")).stream())
                         .findFirst()
                         .orElse(null));
-        field.clear();
+        // WebElement.clear() fires no input event, so the page's next rendering would restore the old value.
+        driver.executeScript("arguments[0].value = ''; arguments[0].dispatchEvent(new Event('input'))", field);
         field.sendKeys(text);
     }
 
