@@ -119,7 +119,7 @@ config:
 YAML
   upgrade -f live.yaml
   for number in 0 1 2; do
-    eventually 180 has_logged "$number" 'listener open'
+    eventually 180 has_logged "$number" 'listener open; name=websocket'
     eventually 180 has_logged "$number" '"message":"configuration updated'
   done
   eventually 60 has_raised_format
