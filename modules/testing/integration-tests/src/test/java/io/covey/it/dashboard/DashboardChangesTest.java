@@ -109,7 +109,7 @@ class DashboardChangesTest extends DashboardFixture {
             browser.type("Tenant", "acme");
             submit();
             browser.awaitText("does not belong to the tenant acme");
-            browser.find("input[name=tenant]").clear();
+            browser.type("Tenant", "");
             browser.find("dialog option[value=address]").click();
             browser.type("Value", "127.0.0.1");
             submit();

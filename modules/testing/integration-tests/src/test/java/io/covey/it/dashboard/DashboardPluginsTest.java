@@ -53,7 +53,7 @@ class DashboardPluginsTest {
             assertSeparator(cluster.node(0), "=>");
 
             browser.named("Edit").click();
-            browser.find("textarea[name=options]").clear();
+            browser.type("Options", "");
             save(browser);
             assertSeparator(cluster.node(0), " ");
             browser.named("Edit").click();
