@@ -12,7 +12,7 @@
 # Works with docker compose 2 and docker-compose 1.29. The file .env sets the default of COMPOSE_PROFILES.
 
 x-broker: &broker
-  image: ${COVEY_IMAGE:-covey:0.5.0}
+  image: ${COVEY_IMAGE:-covey:0.6.0}
   # The default of authentication depends on the published address, which Compose 1.29 cannot express in a variable.
   entrypoint: [sh, -euc]
   command:
@@ -56,7 +56,7 @@ x-environment: &environment
 services:
   # Generates the cluster secret, a user with a password, and the password of Grafana, on the first start only.
   secrets:
-    image: ${COVEY_IMAGE:-covey:0.5.0}
+    image: ${COVEY_IMAGE:-covey:0.6.0}
     read_only: true
     tmpfs:
       - /tmp

@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.covey</groupId>
   <artifactId>covey</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <packaging>pom</packaging>
   <name>Covey</name>
   <description>A clustered MQTT broker whose sessions survive the loss of any node.</description>

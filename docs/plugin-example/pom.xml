@@ -7,7 +7,7 @@
   <description>An example plugin for Covey. `mvn verify` builds and tests the plugin directory target/plugin.</description>
 
   <properties>
-    <covey.version>0.5.0</covey.version>
+    <covey.version>0.6.0</covey.version>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Nodes compare the checksums of their plugins, so the jar is reproducible. -->

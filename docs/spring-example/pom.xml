@@ -13,7 +13,7 @@
   <description>A Spring Boot application whose tests use an embedded Covey broker.</description>
 
   <properties>
-    <covey.version>0.5.0</covey.version>
+    <covey.version>0.6.0</covey.version>
   </properties>
 
   <dependencies>

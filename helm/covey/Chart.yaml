@@ -2,8 +2,8 @@ apiVersion: v2
 name: covey
 description: A clustered MQTT broker whose sessions survive the loss of any node.
 type: application
-version: 0.5.0
-appVersion: 0.5.0
+version: 0.6.0
+appVersion: 0.6.0
 kubeVersion: ">=1.20.0-0"
 keywords:
   - mqtt

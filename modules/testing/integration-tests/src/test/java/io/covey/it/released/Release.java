@@ -35,7 +35,9 @@ public record Release(String version) {
             "fleet.tar.xz",
             Set.of("dev-9183d44", "dev-bb93239", "0.1.0", "0.2.0", "0.3.0"),
             "outcomes.tar.xz",
-            Set.of("dev-9183d44", "dev-bb93239", "0.1.0", "0.2.0", "0.3.0", "0.4.0"));
+            Set.of("dev-9183d44", "dev-bb93239", "0.1.0", "0.2.0", "0.3.0", "0.4.0"),
+            "owners.tar.xz",
+            Set.of("dev-9183d44", "dev-bb93239", "0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0"));
 
     public static List<Release> all() throws IOException {
         try (Stream<Path> entries = Files.list(FIXTURES)) {

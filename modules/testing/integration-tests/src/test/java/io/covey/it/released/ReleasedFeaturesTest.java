@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Opens the features, queues, fleet and outcomes fixtures of every release. {@link FixtureRecorder} writes them. */
+/** Opens the fixtures of the features of every release. {@link FixtureRecorder} writes them. */
 @Timeout(120)
 @BesideOthers
 @Tag("sampled")
@@ -54,6 +54,10 @@ class ReleasedFeaturesTest {
 
     static List<Release> withOutcomes() throws IOException {
         return Release.sampleWith(OutcomesFixture.ARCHIVE);
+    }
+
+    static List<Release> withOwners() throws IOException {
+        return Release.sampleWith(OwnersFixture.ARCHIVE);
     }
 
     @AfterEach
@@ -115,6 +119,12 @@ class ReleasedFeaturesTest {
     @MethodSource("withOutcomes")
     void outcomesDeadLettersAndLineageAreIntact(Release release) throws Exception {
         new OutcomesFixture(nodes, release.unpack(OutcomesFixture.ARCHIVE, directory)).check();
+    }
+
+    @ParameterizedTest
+    @MethodSource("withOwners")
+    void ownersAndTheOtherAdditionsOfFormat15AreIntact(Release release) throws Exception {
+        new OwnersFixture(nodes, release.unpack(OwnersFixture.ARCHIVE, directory)).check();
     }
 
     /** Receives the 200 stored messages and the new one. */
