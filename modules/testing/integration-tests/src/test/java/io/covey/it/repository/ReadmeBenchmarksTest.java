@@ -23,14 +23,14 @@ class ReadmeBenchmarksTest {
 
     /** The start of each row of the benchmarks page whose first ratio a README shows, in the README's order. */
     private static final List<String> ROWS = List.of(
-            "| CPU per message |",
             "| transient, QoS 0 | 1 |",
             "| transient, QoS 1 | 1 |",
             "| transient, QoS 2 | 1 |",
-            "| dense | 3,",
+            "| dense | 1 |",
+            "| dense | 3 |",
             "| 10 publishers, 64 KiB payloads,",
-            "| 4 publishers, 900 KB payloads,",
-            "| Covey to NATS |");
+            "| CPU per message |",
+            "| Covey to RabbitMQ |");
 
     @ParameterizedTest
     @ValueSource(strings = {"README.md", "README.zh-CN.md"})
