@@ -55,8 +55,6 @@ final class Broker implements AutoCloseable {
                 true,
                 "access.allow-without-rules",
                 true,
-                "storage.durability",
-                "os",
                 "storage.directory",
                 directory.resolve("data").toString()));
         all.putAll(settings);
