@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  * free ones replace those in the commands, and the defaults of Covey and the Mosquitto clients.
  */
 public final class Terminal implements AutoCloseable {
-    private static final Pattern PORT = Pattern.compile("\\b(188[345]|808[012]|8883|570[1-6])\\b");
+    private static final Pattern PORT = Pattern.compile("\\b(188[345]|808[012]|888[345]|570[1-6])\\b");
     private static final int SCRIPT_SECONDS_MAX = 240;
 
     /** Stops at the first failed command, and leaves no background job behind. */
