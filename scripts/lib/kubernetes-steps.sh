@@ -272,29 +272,45 @@ step_upgrade() { # with the format version held, back, and without the hold
   [ -z "$from_tag" ] || eventually 60 has_format_above "$version"
 }
 
+expect_secret_required() {
+  in_node sh -c '[ "$COVEY_CLUSTER__SECRET_REQUIRED" = true ]' || fail "the second upgrade does not require the secret"
+}
+
 step_introduce() { # the upgrade gives a cluster secret to a release without one
   install_previous --set clusterSecret.enabled=false
   upgrade --set image.tag="$TAG",clusterSecret.enabled=true
   await_rollout
   upgrade
   await_rollout
-  in_node sh -c '[ "$COVEY_CLUSTER__SECRET_REQUIRED" = true ]' || fail "the second upgrade does not require the secret"
+  expect_secret_required
   expect_encryption permissive
 }
 
-render() { # CHART TAG: with the values of a release that knows nothing of cluster secrets
+render() { # CHART TAG [ARGUMENT...]: with the default cluster secret
   helm template mqtt "$1" --namespace "$namespace" --set auth.existingSecret=mqtt-users \
-    --set image.repository="$REPOSITORY",image.tag="$2" "${values[@]}"
+    --set image.repository="$REPOSITORY",image.tag="$2" "${@:3}" "${values[@]}"
 }
 
-step_gitops() {
+apply_previous() { # further arguments of helm template
   start_over
   kubectl create namespace "$namespace" >&2
   create_load_user
-  render "${from:-helm/covey}" "${from_tag:-$TAG}" | kubectl apply -f - >&2
+  render "${from:-helm/covey}" "${from_tag:-$TAG}" "$@" | kubectl apply -f - >&2
   await_rollout
   start_load mqtt-users
-  kubectl -n "$namespace" delete pod mqtt-covey-test-ready --ignore-not-found >&2
+}
+
+step_distribute() { # like introduce, but helm template cannot see that the running pods have no secret
+  apply_previous --set clusterSecret.enabled=false
+  render helm/covey "$TAG" --set clusterSecret.required=false | kubectl apply -f - >&2
+  await_rollout
+  render helm/covey "$TAG" | kubectl apply -f - >&2
+  await_rollout
+  expect_secret_required
+}
+
+step_gitops() {
+  apply_previous
   render helm/covey "$TAG" >rendered.yaml
   render helm/covey "$TAG" | diff rendered.yaml - >&2 || fail "two renderings differ"
   ! grep -q '^kind: Pod$' rendered.yaml || fail "the rendering has the test pod"
