@@ -43,6 +43,7 @@ class DashboardOverviewTest {
             Waiting.until("all nodes have samples", () -> withHistory(survivor).size() == 3);
 
             cluster.node(2).kill();
+            checkLinkToManual(survivor);
             cluster.node(1).kill();
             assertThat(withHistory(survivor)).containsExactly("node1", "node2", "node3");
 
@@ -93,6 +94,14 @@ class DashboardOverviewTest {
             browser.named("7 days").click();
             browser.find(".plot canvas");
             assertThat(browser.complaints()).isEmpty();
+        }
+    }
+
+    private static void checkLinkToManual(NodeProcess node) throws IOException, InterruptedException {
+        try (DashboardBrowser browser = DashboardBrowser.open(node, "en-US")) {
+            browser.go("overview");
+            assertThat(browser.named("docs/guides/operate/nodes.md").getDomAttribute("href"))
+                    .isEqualTo("manual/docs/guides/operate/nodes.md");
         }
     }
 

@@ -1,6 +1,6 @@
 // Translates the findings of the server's health verdict, and lists the refused clients after them.
 import {bytes, duration, language, localized, percent, t} from '../i18n/text.js';
-import {ClientLink, Said, address} from '../common/parts.js';
+import {ClientLink, Prose, Said, address} from '../common/parts.js';
 import {html} from '../common/page.js';
 import {why} from '../clients/reasons.js';
 import {COMPONENT_TEXTS} from './component-findings.js';
@@ -72,7 +72,7 @@ function ofDrops(n, reason) {
  * those nodes, and the worst of their findings.
  */
 const NODE_TEXTS = {
-  node_down: (subject) => ({title: t('findings.nodeDown', subject), text: t('findings.stillCountsToward')}),
+  node_down: (subject) => ({title: t('findings.nodeDown', subject), text: html`<${Prose} text=${t('findings.stillCountsToward')} />`}),
   node_not_ready: (subject, nodes) => ({title: t('findings.nodeNotReady', subject),
     text: [...new Set(nodes.flatMap((node) => node.reasons).map(notReadyReason))].join('; ')}),
   node_draining: (subject) => ({title: t('findings.nodeDraining', subject), text: t('findings.stopOnceClients')}),
