@@ -57,16 +57,24 @@ public final class Redistribution {
         this.outboxes = new OutboxRedistribution(change, inFlight);
     }
 
+    /** Returns whether the bucket's epochs are small enough for the change, which {@link #scan} requires. */
+    public boolean canRenumber(Bucket bucket) {
+        return change.canRenumber(lastEpochOf(bucket.state()));
+    }
+
+    private static long lastEpochOf(BucketState state) {
+        return Math.max(state.lastEpoch(), state.groups().legacy().lastEpoch());
+    }
+
     /** Records a bucket's counters and unfinished publishes, and returns the router for its chunks. */
     public ChunkRouter scan(int partition, Bucket bucket) {
         BucketState state = bucket.state();
         version = bucket.version().compareTo(version) > 0 ? bucket.version() : version;
         format = Math.max(format, bucket.format());
         timeMillis = Math.max(timeMillis, state.timeMillis());
-        lastEpoch = Math.max(lastEpoch, state.lastEpoch());
+        lastEpoch = Math.max(lastEpoch, lastEpochOf(state));
         routesVersion = Math.max(routesVersion, state.index().routes().version());
         retainedVersion = Math.max(retainedVersion, state.retained().version());
-        lastEpoch = Math.max(lastEpoch, state.groups().legacy().lastEpoch());
         lastBroadcast = Math.max(lastBroadcast, state.sessions().audiences().lastOrder());
         if (!change.isUnchanged()) {
             GroupSections.disconnect(state.groups().current(), state.timeMillis());

@@ -19,6 +19,11 @@ public record PartitionCountChange(int before, int after) {
         return merges() ? Math.multiplyExact(former + 1, before) : former;
     }
 
+    /** Returns whether {@link #lastEpoch} leaves half of all numbers for later connections and recoveries. */
+    public boolean canRenumber(long formerLastEpoch) {
+        return !merges() || formerLastEpoch < Long.MAX_VALUE / 2 / before;
+    }
+
     private boolean merges() {
         return after % before != 0;
     }

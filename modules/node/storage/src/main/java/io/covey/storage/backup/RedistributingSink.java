@@ -52,6 +52,7 @@ final class RedistributingSink implements BackupReader.Sink, AutoCloseable {
     private ChunkStore store = ChunkStore.none(0);
     private Redistribution redistribution = new Redistribution(1, 1);
     private @Nullable ChunkRouter router;
+    private int countBefore;
     private boolean changesCount;
     private int[] fragmentCounts = {};
     private long largestBucketBytes;
@@ -66,6 +67,7 @@ final class RedistributingSink implements BackupReader.Sink, AutoCloseable {
     @Override
     public void head(int format, int partitions, int buckets) throws IOException {
         int count = wanted == 0 ? partitions : wanted;
+        countBefore = partitions;
         changesCount = count != partitions;
         fragmentCounts = new int[count];
         redistribution = new Redistribution(partitions, count);
@@ -78,6 +80,11 @@ final class RedistributingSink implements BackupReader.Sink, AutoCloseable {
             throw new StorageException("cluster.format-version: " + formatLimit
                     + " is not allowed, because the backup has format version " + bucket.format()
                     + "; expected auto or " + bucket.format() + " (with Helm, the value formatVersion)");
+        }
+        if (!redistribution.canRenumber(bucket)) {
+            throw new StorageException("cannot restore to " + wanted
+                    + " partitions, because the session epochs would overflow; expected a multiple of the backup's "
+                    + countBefore + " partitions");
         }
         overrides.putAll(bucket.adminRecords().permanent("setting"));
         router = redistribution.scan(partition, bucket);

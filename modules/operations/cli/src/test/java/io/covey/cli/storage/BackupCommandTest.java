@@ -9,6 +9,7 @@ import io.covey.bucket.batch.Batch;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.numbering.TimeScale;
 import io.covey.cli.Main;
 import io.covey.routing.ShardAddress;
 import io.covey.storage.backup.BackupFile;
@@ -215,6 +216,21 @@ class BackupCommandTest {
         assertThat(restore(BACKUP, "a", "--node", "n1", "--partitions", "6")).isZero();
         assertThat(printed.toString()).contains("redistributed them to 6 partitions", "cluster.partitions=6");
         assertThat(restore(PARTIAL, "b", "--node", "n1", "--partitions", "6")).isEqualTo(1);
+    }
+
+    @Test
+    void epochsThatWouldOverflowNeedAMultipleOfThePartitionCount() throws Exception {
+        Bucket multiplied = new Bucket(BucketLimits.DEFAULT).copyAfterLoss(TimeScale.EPOCH.millisOf(1L << 62));
+        String backup = HEAD + PART_0 + text(BackupFile.part(1, multiplied));
+
+        assertThat(restore(backup, "a", "--node", "n1", "--partitions", "3")).isEqualTo(2);
+
+        assertThat(printed.toString())
+                .contains("cannot restore to 3 partitions, because the session epochs would overflow")
+                .contains("expected a multiple of the backup's 2 partitions");
+        assertThat(directory.resolve("a")).doesNotExist();
+        assertThat(restore(backup, "a", "--node", "n1", "--partitions", "4")).isZero();
+        assertThat(restore(BACKUP, "b", "--node", "n1", "--partitions", "3")).isZero();
     }
 
     @Test
