@@ -173,7 +173,7 @@ public final class SharedMemberships {
 
     /**
      * Lets the next join replace a member with a higher epoch, if this connection still has the client's session. A real
-     * successor would have taken that before it joined, so the member's session was lost with its partition.
+     * successor would have taken that before it joined, so the session's partition has lost the member's epoch.
      */
     private void replaceIfLost(String filter, long epoch) {
         connection.session().lane().submit(new Command.DescribeSession(connection.clientId()), true, result -> {

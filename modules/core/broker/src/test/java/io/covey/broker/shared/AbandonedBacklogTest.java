@@ -155,15 +155,18 @@ class AbandonedBacklogTest implements DeadLetterBudget {
         assertThat(observer.payloads()).containsExactly("new");
     }
 
-    @Test
-    void aClientReplacesItsMemberWhoseSessionWasLostWithAHigherEpoch() {
-        worker("other", GroupFixture.PERSISTENT, QoS.AT_LEAST_ONCE).breakConnection();
+    @ParameterizedTest(name = "session survived: {0}")
+    @ValueSource(booleans = {false, true})
+    void aClientReplacesItsMemberWhoseHigherEpochWasLost(boolean sessionSurvived) {
+        worker(sessionSurvived ? "member" : "other", GroupFixture.PERSISTENT, QoS.AT_LEAST_ONCE)
+                .breakConnection();
+        groups.passSeconds(1);
         SharedCommand.Join seen =
                 groups.cluster.buckets.commands(SharedCommand.Join.class).get(0);
         Command lost = new SharedCommand.Join(
                 FILTER,
                 "member",
-                1L << 60,
+                sessionSurvived ? seen.incarnation() : 1L << 60,
                 1L << 60,
                 seen.shard(),
                 true,

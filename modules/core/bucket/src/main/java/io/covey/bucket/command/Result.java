@@ -501,7 +501,7 @@ public sealed interface Result {
         }
     }
 
-    /** The result of a {@link SharedCommand.Join} that is ignored, because the member is another session with a higher epoch. */
+    /** The result of a {@link SharedCommand.Join} that is ignored, because the member has a higher epoch. */
     record Superseded(long epoch) implements Result {
         @Override
         public ResultType type() {

@@ -200,8 +200,7 @@ public final class Groups {
             group.put(new Membership(
                     join.clientId(), join.incarnation(), join.epoch(), join.shard(), join.durable(), join.qos()));
             updateRoute(group);
-        } else if (present.incarnation() != join.incarnation()
-                && context.memory().hasFormat(FormatVersion.LOST_MEMBERS)) {
+        } else if (context.memory().hasFormat(FormatVersion.LOST_MEMBERS)) {
             return new Result.Superseded(present.epoch());
         }
         return isDeletingParts(group) ? EmptyResults.FENCED : EmptyResults.DONE;
@@ -220,7 +219,7 @@ public final class Groups {
         }
     }
 
-    /** Lets any session of the client replace a member whose session was lost with its partition. */
+    /** Lets any connection of the client replace a member whose epoch the session's partition has lost. */
     public Result forgetEpoch(GroupCommand.ForgetEpoch forget) {
         Group group = homes.get(forget.filter());
         Membership lost = group == null ? null : group.member(forget.clientId());

@@ -85,7 +85,7 @@ public final class FormatVersion {
     /** A declared group can keep a history, and be rewound. */
     public static final int GROUP_HISTORY = 15;
 
-    /** A group reports that it has a later session of a joining client, and can forget that session's epoch. */
+    /** A group reports that it has a later connection of a joining client, and can forget that connection's epoch. */
     public static final int LOST_MEMBERS = 15;
 
     /** A purge of one tenant's dead letters leaves the others in place, instead of moving them to the end. */
