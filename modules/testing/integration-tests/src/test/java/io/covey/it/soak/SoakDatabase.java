@@ -31,8 +31,12 @@ final class SoakDatabase {
 
     private int primary;
 
-    SoakDatabase(Path directory) throws Exception {
+    static void requireTools() throws Exception {
         ExternalTools.require("/usr/lib/postgresql/*/bin/postgres", PGBOUNCER, "setpriv");
+    }
+
+    SoakDatabase(Path directory) throws Exception {
+        requireTools();
         this.directory = directory;
         programs = Authority.run(List.of("sh", "-c", "ls -d /usr/lib/postgresql/*/bin/ | sort -V | tail -1"))
                 .strip();

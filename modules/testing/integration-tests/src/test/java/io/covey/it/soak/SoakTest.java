@@ -24,6 +24,7 @@ class SoakTest {
     @Test
     void aBacklogSurvivesOrdinaryOperations() throws Exception { // [durable before ack, exactly once, message ordering]
         ExternalTools.require("psql", "openssl");
+        SoakDatabase.requireTools();
         ExternalTools.missing(System.getProperty("user.name").equals("root") ? null : "mounting volumes needs root");
 
         int status = Soak.execute("--seed", "1", "--steps", STEPS);
@@ -36,6 +37,7 @@ class SoakTest {
     @Test
     void theWorkloadSurvivesPowerCuts() throws Exception { // [durable before ack, exactly once]
         ExternalTools.require("psql", "openssl");
+        SoakDatabase.requireTools();
         LoopVolume.require();
 
         int status = Soak.execute("--seed", "2", "--steps", "offline,power-cut,power-cut-all,return,power-cut");
