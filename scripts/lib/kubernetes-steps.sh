@@ -286,7 +286,7 @@ step_introduce() { # the upgrade gives a cluster secret to a release without one
   expect_encryption permissive
 }
 
-render() { # CHART TAG [ARGUMENT...]: with the default cluster secret
+render() { # CHART TAG [further arguments of helm template]
   helm template mqtt "$1" --namespace "$namespace" --set auth.existingSecret=mqtt-users \
     --set image.repository="$REPOSITORY",image.tag="$2" "${@:3}" "${values[@]}"
 }

@@ -57,7 +57,7 @@ public final class Redistribution {
         this.outboxes = new OutboxRedistribution(change, inFlight);
     }
 
-    /** Returns whether the bucket's epochs are small enough for the change, which {@link #scan} requires. */
+    /** Returns whether the bucket's epochs can be renumbered without overflow. Call it before {@link #scan}. */
     public boolean canRenumber(Bucket bucket) {
         return change.canRenumber(lastEpochOf(bucket.state()));
     }

@@ -19,7 +19,7 @@ public record PartitionCountChange(int before, int after) {
         return merges() ? Math.multiplyExact(former + 1, before) : former;
     }
 
-    /** Returns whether {@link #lastEpoch} leaves half of all numbers for later connections and recoveries. */
+    /** Returns whether {@link #lastEpoch} leaves half of the positive {@code long} range for later connections. */
     public boolean canRenumber(long formerLastEpoch) {
         return !merges() || formerLastEpoch < Long.MAX_VALUE / 2 / before;
     }
