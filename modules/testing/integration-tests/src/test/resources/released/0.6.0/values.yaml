@@ -7,7 +7,7 @@ checkBeforeUpgrade: true
 sinkSecrets: {}
 sourceSecrets: {}
 secretFiles: {values: {}, existingSecret: ""}
-files: {text: {}, base64: {}}
+files: {text: {}, base64: {}, existingConfigMap: ""}
 image:
   repository: covey
   tag: ""
@@ -63,7 +63,7 @@ backup:
   keep: 7
   maxAge: 30h
   volume: {}
-  s3: {path: "", endpoint: "", region: "", existingSecret: "", encrypt: false, image: "rclone/rclone:1.73.3"}
+  s3: {path: "", endpoint: "", region: "", existingSecret: "", encrypt: true, image: "rclone/rclone:1.73.3"}
   credentialsSecret: ""
   resources:
     requests: {cpu: 100m, memory: 256Mi}
