@@ -40,6 +40,9 @@ public abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
         /** Returns whether all nodes serve clients and all buckets are fully replicated. */
         boolean allServe();
 
+        /** Returns whether a power cut may have lost a change that was made at this time and never confirmed. */
+        boolean mayHaveLostChangeAt(long micros);
+
         /** Returns whether all nodes use the newest format version. */
         boolean isUpgraded();
 

@@ -170,6 +170,8 @@ class SimulatedSubscriber extends SimulatedReceiver {
     private void checkNotExpired() {
         boolean overdue = sessionOptions.expirySeconds() < NEVER_EXPIRES
                 && lostMicros != History.NEVER
+                // If the disconnect was lost, the interval starts only when the node is declared departed.
+                && !nodes.mayHaveLostChangeAt(lostMicros)
                 && connectSentMicros() > lostMicros + sessionOptions.expirySeconds() * 1_000_000 + EXPIRY_SLACK_MICROS;
         if (overdue) {
             throw new History.InvariantViolated("the session of " + id + " still exists long after its expiry");

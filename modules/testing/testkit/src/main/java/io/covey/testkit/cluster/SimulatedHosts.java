@@ -458,6 +458,11 @@ public final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient
     }
 
     @Override
+    public boolean mayHaveLostChangeAt(long micros) {
+        return grid.power().mayHaveLostChangeAt(micros);
+    }
+
+    @Override
     public @Nullable SimulatedSocket connect(String clientId, SimulatedSocket.ClientEnd client) {
         GridMember member = member((int) events.between(0, processes.length - 1));
         if (member == null) {

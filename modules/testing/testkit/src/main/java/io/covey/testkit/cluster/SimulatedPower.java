@@ -23,6 +23,9 @@ public final class SimulatedPower {
     private static final long SYNC_MICROS_MAX = 8_000;
     private static final double FAILING_SYNCS = 0.005;
 
+    /** The longest time before a cut in which a change can stay unsynced: the slow syncs, and the way to the bucket. */
+    private static final long UNSYNCED_MICROS_MAX = 1_000_000;
+
     private final EventQueue events;
     private final SimulatedGrid grid;
 
@@ -35,6 +38,8 @@ public final class SimulatedPower {
 
     /** Per partition, while a cut is imminent: the states that it may leave on disk. The first one is synced. */
     private final List<NavigableMap<BucketVersion, byte[]>> survivors = new ArrayList<>();
+
+    private final List<Long> cutsMicros = new ArrayList<>();
 
     SimulatedPower(EventQueue events, SimulatedGrid grid) {
         this.events = events;
@@ -71,6 +76,10 @@ public final class SimulatedPower {
         }
     }
 
+    boolean mayHaveLostChangeAt(long micros) {
+        return cutsMicros.stream().anyMatch(cut -> micros <= cut && cut - micros <= UNSYNCED_MICROS_MAX);
+    }
+
     boolean isCutImminent() {
         return !survivors.isEmpty();
     }
@@ -93,6 +102,7 @@ public final class SimulatedPower {
                 grid.lineage().restart(p, recovered.get(p).version());
             }
             survivors.clear();
+            cutsMicros.add(events.nowMicros());
             syncMicrosMax = SYNC_MICROS_MAX;
             BackupRestore.restartAll(hosts, recovered);
         });
