@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -153,16 +154,21 @@ class EventPairsTest {
         if (pair.faultFirst) {
             faults.degrade(FAULTY, pair.fault, WITNESS);
         }
-        long joins = joins();
+        long joins = joins().size();
         begin(pair.operation);
         if (!pair.faultFirst) {
             faults.degrade(FAULTY, pair.fault, WITNESS);
         }
         finish(pair.operation, joins);
 
-        long began = System.nanoTime();
+        Instant began = Instant.now();
         traffic.awaitProgress(20);
-        long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
+        Instant continued = Instant.now();
+        if (pair.operation == Operation.READMISSION) {
+            // Votes in flight can exclude the node after it looks healthy. The majority then exists only from its join.
+            began = joins().stream().filter(began::isBefore).findFirst().orElse(began);
+        }
+        long millis = Duration.between(began, continued).toMillis();
         System.out.println(pair + " continued after " + millis + " ms");
         TimeBounds.check("progress after " + pair, millis, PROGRESS_MILLIS_MAX);
 
@@ -206,7 +212,7 @@ class EventPairsTest {
         switch (operation) {
             case START, RESTART, UPGRADE -> {
                 cluster.launch(OPERATED);
-                Waiting.until("the node has joined", () -> joins() > joinsBefore);
+                Waiting.until("the node has joined", () -> joins().size() > joinsBefore);
             }
             case READMISSION -> {
                 faults.healDisk(OPERATED);
@@ -217,20 +223,22 @@ class EventPairsTest {
                 // Either node can decide first.
                 String logs = cluster.node(WITNESS).log() + cluster.node(FAULTY).log();
                 if (logs.contains("excluding a degraded node: its disk operations are very slow or hang; node=node3")) {
-                    Waiting.until("the node has joined", () -> joins() > joinsBefore);
+                    Waiting.until("the node has joined", () -> joins().size() > joinsBefore);
                 }
             }
             case JOIN, DRAIN, BACKUP -> {}
         }
     }
 
-    private long joins() {
+    /** Returns the times at which the witness has seen the operated node join. */
+    private List<Instant> joins() {
         try {
             return cluster.node(WITNESS)
                     .log()
                     .lines()
                     .filter(line -> line.contains("node joined the cluster; node=node3"))
-                    .count();
+                    .map(line -> Instant.parse(line.substring(0, line.indexOf(' '))))
+                    .toList();
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
