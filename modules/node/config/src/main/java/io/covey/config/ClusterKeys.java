@@ -114,13 +114,12 @@ public final class ClusterKeys {
             .integer(0, 0, 100);
 
     public static final Key<String> FORMAT_VERSION = KEYS.define("cluster.format-version")
-            .describe("newest format version that the cluster or standalone node may write; 14 keeps a rollback to"
-                    + " Covey 0.5 possible; auto: the newest that all"
-                    + " nodes support")
+            .describe("newest format version that the cluster or standalone node may write; 15 keeps a rollback to"
+                    + " Covey 0.6 possible; auto: the newest that all nodes support")
             .remedy(
                     "From Covey 0.5, first set it to auto and reload. From 0.4 or older, take a backup, stop all nodes, and remove this key (docs/guides/operate/upgrading.md)")
             .reloadableFromFile()
-            .choice("auto", List.of("auto", "14", "15"));
+            .choice("auto", List.of("auto", "14", "15", "16"));
 
     public static final Key<Integer> PARTITIONS = KEYS.define("cluster.partitions")
             .describe("number of partitions that the data is divided into; changing it needs a backup and"

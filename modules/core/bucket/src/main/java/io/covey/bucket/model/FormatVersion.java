@@ -100,8 +100,11 @@ public final class FormatVersion {
     /** Nodes enforce bans of client certificates. Earlier nodes would ignore them. */
     public static final int CERTIFICATE_BANS = 15;
 
+    /** A client id can stay with its user while it has no session. */
+    public static final int RESERVED_CLIENT_IDS = 16;
+
     /** The newest version that this release reads and writes. */
-    public static final int NEWEST = 15;
+    public static final int NEWEST = 16;
 
     private FormatVersion() {}
 }

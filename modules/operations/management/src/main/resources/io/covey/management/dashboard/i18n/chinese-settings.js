@@ -100,7 +100,7 @@ export default {
   'cluster.rebalance': 'auto：集群稳定且各节点客户端数量不均时，关闭部分连接使客户端均匀分布；manual：仅通过 `covey rebalance` 执行',
   'cluster.rebalance-rate': '重新均衡时整个集群每秒最多关闭的连接数',
   'cluster.drain-on-stop': '收到 SIGTERM 时排空节点的时限，排空会缩小集群规模；0：节点不排空即停止，并预期会回归',
-  'cluster.format-version': '集群或单机节点可写入的最新格式版本；设为 14 可保留回滚到 Covey 0.5 的能力；auto：所有节点都支持的最新版本',
+  'cluster.format-version': '集群或单机节点可写入的最新格式版本；设为 15 可保留回滚到 Covey 0.6 的能力；auto：所有节点都支持的最新版本',
   'cluster.partitions': '数据划分的分区数；更改需要备份和恢复；0：默认值 31',
   'cluster.lease': '被隔离的节点继续服务客户端的时长；所有节点必须相同',
   'cluster.exclude-degraded': '当某节点的磁盘、CPU 或网络拖慢其他节点时，是否由多数节点将其排除，直到它恢复；任一节点设为 false 即对整个集群关闭',
