@@ -6,6 +6,7 @@ import io.covey.connection.spi.Permissions;
 import io.covey.protocol.QoS;
 import io.covey.reload.PreparedChange;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,16 @@ public interface AccessControl {
      */
     default @Nullable String refusal(ClientIdentity client, String listener, String method) {
         return null;
+    }
+
+    /**
+     * Records the rules that came with a client's authentication, which close the broker to all clients without rules. Admit
+     * the client only when the result completes: until then, such a client could still use its topics on another node.
+     *
+     * @param method the authentication method that has accepted the client
+     */
+    default CompletableFuture<?> recordSuppliedRules(ClientIdentity client, String method) {
+        return CompletableFuture.completedFuture(null);
     }
 
     /** Returns whether a client is refused unless its user has a role, or its authentication supplies rules. */

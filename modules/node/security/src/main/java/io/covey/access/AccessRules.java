@@ -2,6 +2,7 @@ package io.covey.access;
 
 import io.covey.access.RulePermissions.Fallback;
 import io.covey.config.AccessKeys;
+import io.covey.config.AuthKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.Key;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -102,16 +104,17 @@ public final class AccessRules implements AccessControl {
             }
             acls.put(listener, acl);
         }
+        boolean queriesRules = !configuration.get(AuthKeys.SQL_RULES_QUERY).isEmpty();
         HttpAclService before = service;
         if (before != null && before.hasSettingsOf(configuration)) {
-            return () -> use(acls, before);
+            return () -> use(acls, before, queriesRules);
         }
         // Last, so that an invalid file leaves no connection pool behind.
         HttpAclService next =
                 configuration.get(AccessKeys.HTTP_URL).isEmpty() ? null : new HttpAclService(configuration);
         return PreparedChange.of(
                 () -> {
-                    use(acls, next);
+                    use(acls, next, queriesRules);
                     if (before != null) {
                         before.closeAfterPendingRequests();
                     }
@@ -122,12 +125,15 @@ public final class AccessRules implements AccessControl {
                 next == null ? () -> {} : next::close);
     }
 
-    private void use(Map<String, ListenerAcl> acls, @Nullable HttpAclService current) {
+    private void use(Map<String, ListenerAcl> acls, @Nullable HttpAclService current, boolean queriesRules) {
         service = current; // before the history, which alone would disconnect the clients
         source = Objects.requireNonNullElse(awaitingService, source);
         awaitingService = null;
         if (current != null) {
             history.recordRules(AclHistory.ALL_CLIENTS);
+        }
+        if (queriesRules) {
+            history.recordRules(AclHistory.SUPPLIED);
         }
         for (String listener : acls.keySet()) {
             history.recordRules(AclHistory.AUTHENTICATED);
@@ -159,38 +165,55 @@ public final class AccessRules implements AccessControl {
     }
 
     @Override
-    public @Nullable String refusal(ClientIdentity client, String listener, String method) {
-        String supplied = client.attributes().getOrDefault(ClientIdentity.ACL, ClientIdentity.EMPTY_ACL);
-        if (!supplied.equals(ClientIdentity.EMPTY_ACL)) {
-            // A backend can mark its superusers without restricting anybody.
-            if (!method.isEmpty() && !supplied.equals(ClientIdentity.SUPERUSER_ACL)) {
-                history.recordRules(method);
-                history.recordRules(AclHistory.ANONYMOUS);
-            }
-            return null;
+    public CompletableFuture<?> recordSuppliedRules(ClientIdentity client, String method) {
+        // A backend can mark its superusers without restricting anybody.
+        if (!client.hasSuppliedRules()
+                || ClientIdentity.SUPERUSER_ACL.equals(client.attributes().get(ClientIdentity.ACL))) {
+            return CompletableFuture.completedFuture(null);
         }
+        if (!history.hasHadRules(AclHistory.SUPPLIED) && !admitsWithoutRules()) {
+            LOG.warn(
+                    "authentication supplied ACL rules, so clients without rules are refused from now on; method={}; give their"
+                            + " users a role, or set access.allow-without-rules=true",
+                    method);
+        }
+        history.recordRules(method); // read by nodes of release 0.6
+        history.recordRules(AclHistory.SUPPLIED);
+        return admitsWithoutRules()
+                ? CompletableFuture.completedFuture(null)
+                : history.whenApplied(AclHistory.SUPPLIED);
+    }
+
+    @Override
+    public @Nullable String refusal(ClientIdentity client, String listener, String method) {
         String reason = isCovered(client) ? null : refusalWithoutRules(listener, method);
         // A reload may have added the first rules, and their history, since the first check.
         return reason == null || isCovered(client) ? null : reason;
     }
 
     private boolean isCovered(ClientIdentity client) {
-        WithoutRules fallback = source.rules().unconfigured;
-        return fallback == null
-                || fallback.alwaysAllowed()
-                || service != null
+        return admitsWithoutRules()
+                || client.hasSuppliedRules()
                 || client.attributes().containsKey(ClientIdentity.RULES);
+    }
+
+    /** Returns whether the configuration decides about clients without rules of their own, regardless of the history. */
+    private boolean admitsWithoutRules() {
+        WithoutRules fallback = source.rules().unconfigured;
+        return fallback == null || fallback.alwaysAllowed() || service != null;
     }
 
     private @Nullable String refusalWithoutRules(String listener, String method) {
         if (history.hasHadRules(AclHistory.ALL_CLIENTS)
                 || history.hasHadRules(AclHistory.ofListener(listener))
                 || (!method.isEmpty() && history.hasHadRules(AclHistory.AUTHENTICATED))
-                || (method.isEmpty() && !listener.isEmpty() && history.hasHadRules(AclHistory.ANONYMOUS))
+                || (method.isEmpty() && history.hasHadRules(AclHistory.SUPPLIED))
                 || (source.isOverridden && history.hasHadRules(AclHistory.WHILE_OVERRIDDEN))) {
             return "no ACL rule applies to the client";
         }
-        return history.hasHadRules(method) ? "the credentials have no ACL rules, but those of others do" : null;
+        return history.hasHadRules(AclHistory.SUPPLIED)
+                ? "the credentials have no ACL rules, but those of others do"
+                : null;
     }
 
     private Fallback fallback(ClientIdentity client) {

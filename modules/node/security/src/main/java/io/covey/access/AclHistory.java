@@ -2,11 +2,12 @@ package io.covey.access;
 
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Records that ACL rules exist or have existed, so that losing the last one does not open the broker. The scope of such a
- * record is defined here, or is the name of an authentication method that has supplied rules. Thread-safe, and never blocks.
+ * Records that ACL rules exist or have existed, so that losing the last one does not open the broker. The scopes of such
+ * records are defined here. Thread-safe, and never blocks.
  */
 public interface AclHistory {
     /** The scope of configured rules, roles and the rules of stored users. */
@@ -18,8 +19,11 @@ public interface AclHistory {
     /** The scope of any listener's ACL file, which a user must not escape by connecting to another listener. */
     String AUTHENTICATED = "authenticated";
 
-    /** The scope of the rules that any authentication method has supplied. A client must not escape them by omitting its credentials. */
-    String ANONYMOUS = "anonymous";
+    /**
+     * The scope of the rules that any authentication method has supplied. A client must not escape them by using another
+     * method, or by omitting its credentials. The stored name is that of release 0.6.
+     */
+    String SUPPLIED = "anonymous";
 
     /** The rules of the role that the migration gives to the stored users who have had none. */
     List<String> UNRESTRICTED_RULES =
@@ -29,9 +33,7 @@ public interface AclHistory {
     static boolean isGrantOverruled(ClientIdentity client) {
         String stored = client.attributes().get(ClientIdentity.RULES);
         return stored != null
-                && !client.attributes()
-                        .getOrDefault(ClientIdentity.ACL, ClientIdentity.EMPTY_ACL)
-                        .equals(ClientIdentity.EMPTY_ACL)
+                && client.hasSuppliedRules()
                 && stored.lines()
                         .map(line -> line.substring(line.indexOf('\t') + 1))
                         .toList()
@@ -48,6 +50,14 @@ public interface AclHistory {
 
     /** Records that clients of a scope have rules. */
     void recordRules(String scope);
+
+    /**
+     * Returns a result that completes when the record of a scope is stored, and the running nodes have applied it. It fails
+     * if the record cannot be stored.
+     */
+    default CompletableFuture<?> whenApplied(String scope) {
+        return CompletableFuture.completedFuture(null);
+    }
 
     /** Returns a history that ends with the process. */
     static AclHistory inMemory() {

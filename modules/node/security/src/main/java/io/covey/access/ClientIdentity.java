@@ -31,4 +31,9 @@ public record ClientIdentity(
      * the rule in Covey's syntax.
      */
     public static final String RULES = "\u0000rules";
+
+    /** Returns whether ACL rules came with the client's authentication. */
+    boolean hasSuppliedRules() {
+        return !attributes.getOrDefault(ACL, EMPTY_ACL).equals(EMPTY_ACL);
+    }
 }

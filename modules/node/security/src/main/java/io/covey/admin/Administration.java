@@ -79,6 +79,7 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
     private volatile int loadsDone = -1;
     private volatile @Nullable PasswordRehasher rehasher;
     private volatile @Nullable PeerSettings peers;
+    private volatile Supplier<CompletableFuture<?>> syncOthers = () -> CompletableFuture.completedFuture(null);
 
     /** The id that this node's bridges use while none is stored, or the empty string. */
     private volatile String proposedBridgeId = "";
@@ -119,7 +120,7 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
         this.isClustered = isClustered;
         this.node = node;
         this.store = new AdminStore(transport, clusterMillis, TIMEOUT_MILLIS, this::onChange);
-        this.aclHistory = new StoredAclHistory(store, this::onRulesRecorded);
+        this.aclHistory = new StoredAclHistory(store, this::onRulesRecorded, this::syncAllNodes);
         this.userRecords =
                 new UserRecords(store, new SpreadUsers(transport, TIMEOUT_MILLIS), aclHistory, this::revokeSoon);
         store.onSync(userRecords::refresh);
@@ -249,6 +250,17 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
         if (loadsDone == loadsRequested.get() && !thread.isShutdown()) { // otherwise the load stores it
             thread.execute(this::trySync);
             revokeSoon();
+        }
+    }
+
+    private CompletableFuture<?> syncAllNodes() {
+        return run(() -> true).thenCompose(stored -> syncOthers.get());
+    }
+
+    /** Sets how the other nodes are asked to {@link #sync}. The result completes when they have responded or timed out. */
+    public void syncOthersWith(Supplier<CompletableFuture<?>> request) {
+        if (isClustered) {
+            syncOthers = request;
         }
     }
 

@@ -9,7 +9,9 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +42,8 @@ final class StoredAclHistory implements AclHistory {
 
     private final AdminStore store;
     private final Runnable onRecorded;
+    private final Supplier<CompletableFuture<?>> syncAllNodes;
+    private final Map<String, CompletableFuture<?>> applied = new ConcurrentHashMap<>();
 
     /** The scopes that this node has recorded. They count before they are stored. */
     private final Set<String> recorded = ConcurrentHashMap.newKeySet();
@@ -49,8 +53,12 @@ final class StoredAclHistory implements AclHistory {
     private boolean isFull;
     private int storedScopes;
 
-    /** @param onRecorded runs for a new scope, and must cause a call of {@link #save} */
-    StoredAclHistory(AdminStore store, Runnable onRecorded) {
+    /**
+     * @param onRecorded runs for a new scope, and must cause a call of {@link #save}
+     * @param syncAllNodes calls {@link #save}, and then makes the running nodes apply the records
+     */
+    StoredAclHistory(AdminStore store, Runnable onRecorded, Supplier<CompletableFuture<?>> syncAllNodes) {
+        this.syncAllNodes = syncAllNodes;
         this.store = store;
         this.onRecorded = onRecorded;
     }
@@ -68,6 +76,34 @@ final class StoredAclHistory implements AclHistory {
         if (!recorded.contains(scope) && recorded.add(scope)) {
             onRecorded.run();
         }
+    }
+
+    @Override
+    public CompletableFuture<?> whenApplied(String scope) {
+        CompletableFuture<?> known = applied.get(scope);
+        if (known != null && !known.isCompletedExceptionally()) {
+            return known;
+        }
+        return applied.compute(
+                scope,
+                (same, last) -> last == null || last.isCompletedExceptionally() ? apply(HAD_RULES + scope) : last);
+    }
+
+    private CompletableFuture<?> apply(String key) {
+        if (isPolledByAll(key) || isPolledByAll(HAD_RULES + ALL_CLIENTS)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return syncAllNodes.get().thenRun(() -> {
+            if (!isStored(key)) {
+                throw new StoreFullException("the administrative records are full");
+            }
+        });
+    }
+
+    /** Returns whether a record is so old that every node has read it without being asked. */
+    private boolean isPolledByAll(String key) {
+        return isStored(key)
+                && store.nowMillis() - store.modifiedMillis(RecordKind.IDENTITY, key) > 2 * Administration.POLL_MILLIS;
     }
 
     private boolean isStored(String key) {

@@ -29,6 +29,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -127,7 +129,7 @@ final class ClientAdmission {
                 ? refusal(credential, attempt.policy)
                 : AuthenticationStep.refused(ReasonCode.NOT_AUTHORIZED, assigned.refusal());
         if (refusal == null) {
-            admit(attempt, credential, step -> answer.accept(step.withIdentity(identity)));
+            afterRulesRecorded(attempt, credential, step -> answer.accept(step.withIdentity(identity)));
         } else {
             answer.accept(refusal.withIdentity(identity));
         }
@@ -221,6 +223,25 @@ final class ClientAdmission {
             ban = accounts.ban(namespace.id(subject.clientId()), user, subject.address());
         }
         return ban == null ? tenancy.revocation(namespace, subject.userName()) : ban;
+    }
+
+    private void afterRulesRecorded(
+            Attempt attempt, AdmittedCredential credential, Consumer<AuthenticationStep> answer) {
+        CompletableFuture<?> recorded = access.ofListener(credential.listener)
+                .recordSuppliedRules(credential.client.subject, credential.method);
+        if (recorded.state() == Future.State.SUCCESS) {
+            admit(attempt, credential, answer);
+            return;
+        }
+        var unused = recorded.whenComplete((done, failure) -> {
+            if (failure == null) {
+                admit(attempt, credential, answer);
+            } else {
+                answer.accept(AuthenticationStep.refused(
+                        ReasonCode.SERVER_UNAVAILABLE,
+                        "the cluster cannot store that authentication supplies ACL rules"));
+            }
+        });
     }
 
     private void admit(Attempt attempt, AdmittedCredential credential, Consumer<AuthenticationStep> answer) {

@@ -1,6 +1,7 @@
 package io.covey.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.covey.access.AccessControl;
 import io.covey.access.AccessRules;
@@ -22,6 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -36,9 +39,12 @@ class ClientsWithoutRulesTest implements Administration.Node {
     private static final String HASH = Users.hash("any", "secret");
     private static final PasswordFile NO_FILE = PasswordFile.empty();
     private static final ClientIdentity ANONYMOUS = new ClientIdentity("c", null, "", Map.of());
+    private static final ClientIdentity WITH_RULES =
+            new ClientIdentity("c", "ann", "", Map.of(ClientIdentity.ACL, "{\"acl\":[]}"));
     private static final List<String> RULE = List.of("allow meters/%u/#");
 
     private final TestPartition partition = new TestPartition();
+    private boolean isClustered;
     private Administration state;
     private AccessControl access;
 
@@ -73,7 +79,7 @@ class ClientsWithoutRulesTest implements Administration.Node {
             state.sync().join();
         }
         stop();
-        state = new Administration(partition, () -> partition.nowMillis, false, this);
+        state = new Administration(partition, () -> partition.nowMillis, isClustered, this);
         access = AccessRules.open(configuration(settings), DenialListener.NONE, state.aclHistory());
         state.load();
         state.sync().join();
@@ -118,9 +124,9 @@ class ClientsWithoutRulesTest implements Administration.Node {
         boolean hasHadRules = false;
         List<Integer> steps = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
-            int step = random.nextInt(11);
+            int step = random.nextInt(13);
             steps.add(step);
-            hasHadRules |= step < 5;
+            hasHadRules |= step < 5 || step > 10;
             switch (step) {
                 case 0 -> change(() -> state.users().putRole("meter", RULE));
                 case 1 -> putUser("meter-7", RULE, List.of());
@@ -131,6 +137,8 @@ class ClientsWithoutRulesTest implements Administration.Node {
                 case 6 -> change(() -> state.users().delete("meter-7", false));
                 case 7 -> putUser("meter-7", List.of(), List.of());
                 case 8 -> access.change(configuration());
+                case 11 -> access.recordSuppliedRules(WITH_RULES, "http").join();
+                case 12 -> restart("auth.sql.rules-query=SELECT * FROM acl WHERE username = %u");
                 default -> restart();
             }
 
@@ -177,21 +185,61 @@ class ClientsWithoutRulesTest implements Administration.Node {
     void aTokenWithoutRulesIsRefusedOnceAnotherHasHadSome() {
         restart();
         ClientIdentity without = new ClientIdentity("c", "bob", "", Map.of());
-        access.refusal(
-                new ClientIdentity("c", "root", "", Map.of(ClientIdentity.ACL, ClientIdentity.SUPERUSER_ACL)),
-                "tcp",
-                "jwt");
+        access.recordSuppliedRules(
+                        new ClientIdentity("c", "root", "", Map.of(ClientIdentity.ACL, ClientIdentity.SUPERUSER_ACL)),
+                        "jwt")
+                .join();
         assertThat(access.refusal(without, "tcp", "jwt")).isNull();
 
-        access.refusal(new ClientIdentity("c", "ann", "", Map.of(ClientIdentity.ACL, "{\"acl\":[]}")), "tcp", "jwt");
+        access.recordSuppliedRules(WITH_RULES, "jwt").join();
         restart();
 
         assertThat(access.refusal(without, "tcp", "jwt"))
                 .isEqualTo("the credentials have no ACL rules, but those of others do");
-        assertThat(access.refusal(without, "tcp", "password-file")).isNull();
+        assertThat(access.refusal(without, "tcp", "password-file")).isNotNull();
+        assertThat(access.refusal(WITH_RULES, "tcp", "jwt")).isNull();
         assertThat(access.refusal(ANONYMOUS, "tcp", "")).isEqualTo("no ACL rule applies to the client");
         assertThat(permissions(without).mayPublish("anything", QoS.AT_LEAST_ONCE, false))
+                .as("a will or a delayed message")
+                .isFalse();
+    }
+
+    @Test
+    void theFirstClientWithRulesWaitsUntilAllNodesHaveAppliedThem() throws Exception {
+        isClustered = true;
+        restart();
+        CompletableFuture<Boolean> asked = new CompletableFuture<>();
+        CompletableFuture<Boolean> responded = new CompletableFuture<>();
+        state.syncOthersWith(() -> {
+            asked.complete(state.modifiedMillis(RecordKind.IDENTITY, "had-rules/anonymous") > 0);
+            return responded;
+        });
+
+        CompletableFuture<?> first = access.recordSuppliedRules(WITH_RULES, "jwt");
+
+        assertThat(asked.get(30, TimeUnit.SECONDS))
+                .as("stored before the request")
                 .isTrue();
+        assertThat(first).isNotDone();
+        assertThat(access.recordSuppliedRules(WITH_RULES, "sql")).isNotDone();
+        responded.complete(true);
+        first.get(30, TimeUnit.SECONDS);
+
+        partition.nowMillis += 3 * Administration.POLL_MILLIS;
+        restart();
+        state.syncOthersWith(CompletableFuture::new);
+        assertThat(access.recordSuppliedRules(WITH_RULES, "jwt")).isCompleted();
+    }
+
+    @Test
+    void rulesThatCannotBeRecordedAdmitNobodyUntilTheyAre() {
+        restart();
+        partition.faults = () -> TestPartition.Fault.NOT_SERVING;
+        assertThatThrownBy(access.recordSuppliedRules(WITH_RULES, "jwt")::join)
+                .hasCauseInstanceOf(StoreUnavailableException.class);
+
+        partition.faults = () -> TestPartition.Fault.NONE;
+        access.recordSuppliedRules(WITH_RULES, "jwt").join();
     }
 
     @ParameterizedTest

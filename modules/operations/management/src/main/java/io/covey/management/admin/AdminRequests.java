@@ -73,6 +73,11 @@ public final class AdminRequests {
                     .thenAccept(problem ->
                             reply.accept(problem.isEmpty() ? NodeOutcome.APPLIED : NodeOutcome.failed(problem)));
         });
+        state.syncOthersWith(() -> {
+            CompletableFuture<Object> responses = new CompletableFuture<>();
+            clusterRpc.ask(SYNC, RpcMethod.EMPTY, responses::complete);
+            return responses;
+        });
     }
 
     /** Runs a task on the current state, off the event loop. A failure becomes the error response. */

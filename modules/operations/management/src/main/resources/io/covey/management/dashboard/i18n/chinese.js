@@ -1077,7 +1077,7 @@ const messages = {
   'remedy.session_of_other_user': '请使用其他客户端 ID，或运行 `covey client CLIENT-ID --owner USER`。如果用户名会轮换，请设置 auth.session-owner',
   'cause.no_rules': '没有适用于该客户端的 ACL 规则',
   'remedy.no_rules': '请运行 `covey users change USER --role ROLE` 或 `covey acl add RULE`，或设置 access.allow-without-rules=true',
-  'cause.no_supplied_rules': '该客户端没有 ACL 规则，而同一认证方式的其他客户端有',
+  'cause.no_supplied_rules': '该客户端没有 ACL 规则，而其他客户端的凭据带有规则',
   'remedy.no_supplied_rules': '请在其令牌或账户中提供规则、为其用户分配角色，或设置 access.allow-without-rules=true',
   'cause.subscribe_denied': '授权规则（ACL）拒绝了主题过滤器 {filter}',
 
