@@ -3,10 +3,10 @@ package io.covey.bucket;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.bucket.command.GroupCommand;
-import io.covey.bucket.command.LoanGrant;
-import io.covey.bucket.command.LoanReport;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
+import io.covey.bucket.loan.LoanGrant;
+import io.covey.bucket.loan.LoanReport;
 import io.covey.bucket.model.QueueName;
 import io.covey.protocol.QoS;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.covey.deadletter;
 
 import io.covey.broker.Node;
 import io.covey.broker.sink.SinkPort;
-import io.covey.bucket.command.GroupDeadLetter;
 import io.covey.bucket.deadletter.MessageLetter;
+import io.covey.bucket.loan.GroupDeadLetter;
 import io.covey.protocol.Message;
 import java.util.function.LongUnaryOperator;
 

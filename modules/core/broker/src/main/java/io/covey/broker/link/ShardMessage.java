@@ -1,8 +1,8 @@
 package io.covey.broker.link;
 
 import io.covey.bucket.command.DeduplicationId;
-import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.loan.LoanGrant;
 import io.covey.bucket.share.Shortage;
 import io.covey.control.NodeMessage;
 import io.covey.protocol.Message;

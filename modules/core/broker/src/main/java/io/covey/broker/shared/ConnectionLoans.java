@@ -1,8 +1,8 @@
 package io.covey.broker.shared;
 
 import io.covey.broker.shared.LentMessage.State;
-import io.covey.bucket.command.GroupDeadLetter.Cause;
-import io.covey.bucket.command.LoanTag;
+import io.covey.bucket.loan.GroupDeadLetter.Cause;
+import io.covey.bucket.loan.LoanTag;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration.Retries;
 import io.covey.connection.delivery.LentDeliveries;

@@ -1,8 +1,8 @@
 package io.covey.broker.shared;
 
-import io.covey.bucket.command.GroupDeadLetter;
-import io.covey.bucket.command.LoanReport;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.loan.GroupDeadLetter;
+import io.covey.bucket.loan.LoanReport;
 import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.GroupLayout;

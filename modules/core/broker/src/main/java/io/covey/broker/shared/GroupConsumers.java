@@ -6,7 +6,7 @@ import io.covey.broker.link.ShardMessage;
 import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.SharedPolicies;
-import io.covey.bucket.command.LoanGrant;
+import io.covey.bucket.loan.LoanGrant;
 import io.covey.bucket.model.QueueName;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeLink;

@@ -1,6 +1,6 @@
 package io.covey.broker.shared;
 
-import io.covey.bucket.command.LoanTag;
+import io.covey.bucket.loan.LoanTag;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.GroupDeclaration.Retries;
 import io.covey.bucket.model.event.DeliveryOutcome;

@@ -2,9 +2,9 @@ package io.covey.broker.shared;
 
 import io.covey.broker.delivery.ScheduledResequencer;
 import io.covey.bucket.command.GroupCommand;
-import io.covey.bucket.command.LoanGrant;
-import io.covey.bucket.command.LoanReport;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.loan.LoanGrant;
+import io.covey.bucket.loan.LoanReport;
 import io.covey.bucket.model.QueueName;
 import io.covey.connection.delivery.LentDeliveries;
 import io.covey.control.EventLoop;

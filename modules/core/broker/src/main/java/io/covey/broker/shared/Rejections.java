@@ -1,6 +1,6 @@
 package io.covey.broker.shared;
 
-import io.covey.bucket.command.LoanReport;
+import io.covey.bucket.loan.LoanReport;
 import io.covey.connection.delivery.LentDeliveries;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;

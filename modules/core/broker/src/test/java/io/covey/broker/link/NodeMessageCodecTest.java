@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.covey.bucket.command.DeduplicationId;
-import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.loan.LoanGrant;
 import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.GroupDeclaration;

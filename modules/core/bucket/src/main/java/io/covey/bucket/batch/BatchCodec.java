@@ -1,9 +1,9 @@
 package io.covey.bucket.batch;
 
 import io.covey.bucket.command.CommandType;
-import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.loan.LoanGrant;
 import io.covey.bucket.model.UnknownFormatException;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;

@@ -1,8 +1,8 @@
 package io.covey.bucket.batch;
 
-import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.loan.LoanGrant;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.protocol.Message;
 import java.util.List;

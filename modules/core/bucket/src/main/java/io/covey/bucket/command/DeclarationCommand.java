@@ -1,5 +1,6 @@
 package io.covey.bucket.command;
 
+import io.covey.bucket.loan.GroupDeadLetter;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.QueueName;

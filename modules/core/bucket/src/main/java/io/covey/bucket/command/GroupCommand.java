@@ -1,5 +1,7 @@
 package io.covey.bucket.command;
 
+import io.covey.bucket.loan.LoanGrant;
+import io.covey.bucket.loan.LoanReport;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupClaim;
 import io.covey.bucket.model.QueueName;

@@ -1,7 +1,7 @@
 package io.covey.bucket.group;
 
-import io.covey.bucket.command.GroupDeadLetter;
-import io.covey.bucket.command.GroupDeadLetter.Cause;
+import io.covey.bucket.loan.GroupDeadLetter;
+import io.covey.bucket.loan.GroupDeadLetter.Cause;
 import io.covey.bucket.queue.QueuedMessage;
 import io.covey.protocol.Message;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.covey.bucket.group;
 
-import io.covey.bucket.command.GroupDeadLetter;
-import io.covey.bucket.command.GroupDeadLetter.Cause;
-import io.covey.bucket.command.LoanReport;
-import io.covey.bucket.command.LoanTag;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.group.Loan.State;
+import io.covey.bucket.loan.GroupDeadLetter;
+import io.covey.bucket.loan.GroupDeadLetter.Cause;
+import io.covey.bucket.loan.LoanReport;
+import io.covey.bucket.loan.LoanTag;
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.FormatVersion;

@@ -1,7 +1,7 @@
 package io.covey.bucket.group;
 
 import io.covey.bucket.command.GroupCommand;
-import io.covey.bucket.command.LoanReport;
+import io.covey.bucket.loan.LoanReport;
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.DeliveryWait;

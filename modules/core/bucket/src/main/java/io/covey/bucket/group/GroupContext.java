@@ -1,9 +1,9 @@
 package io.covey.bucket.group;
 
-import io.covey.bucket.command.GroupDeadLetter;
 import io.covey.bucket.command.GroupUpdate;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.history.Histories;
+import io.covey.bucket.loan.GroupDeadLetter;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueName;

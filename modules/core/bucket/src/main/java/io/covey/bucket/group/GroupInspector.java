@@ -6,7 +6,7 @@ import io.covey.bucket.command.GroupQueuesQuery.Home;
 import io.covey.bucket.command.GroupQueuesQuery.Member;
 import io.covey.bucket.command.GroupQueuesQuery.Queue;
 import io.covey.bucket.command.GroupQueuesQuery.Spreading;
-import io.covey.bucket.command.LoanReport;
+import io.covey.bucket.loan.LoanReport;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.SharedStrategy;

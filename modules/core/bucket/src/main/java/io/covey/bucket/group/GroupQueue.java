@@ -1,7 +1,7 @@
 package io.covey.bucket.group;
 
-import io.covey.bucket.command.LoanTag;
 import io.covey.bucket.history.GroupHistory;
+import io.covey.bucket.loan.LoanTag;
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.GroupDeclaration;

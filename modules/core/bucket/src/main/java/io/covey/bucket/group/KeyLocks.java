@@ -1,6 +1,6 @@
 package io.covey.bucket.group;
 
-import io.covey.bucket.command.LoanReport;
+import io.covey.bucket.loan.LoanReport;
 import io.covey.bucket.model.SharedStrategy;
 import io.covey.protocol.Message;
 import java.util.BitSet;

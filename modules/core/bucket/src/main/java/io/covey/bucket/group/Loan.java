@@ -1,6 +1,6 @@
 package io.covey.bucket.group;
 
-import io.covey.bucket.command.LoanTag;
+import io.covey.bucket.loan.LoanTag;
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.SharedStrategy;
 import io.covey.bucket.queue.QueueDecoder;

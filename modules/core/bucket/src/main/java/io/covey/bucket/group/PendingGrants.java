@@ -1,6 +1,6 @@
 package io.covey.bucket.group;
 
-import io.covey.bucket.command.LoanGrant;
+import io.covey.bucket.loan.LoanGrant;
 import io.covey.protocol.Message;
 import io.covey.routing.ShardAddress;
 import java.util.ArrayDeque;

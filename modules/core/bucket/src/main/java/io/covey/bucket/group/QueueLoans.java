@@ -1,11 +1,11 @@
 package io.covey.bucket.group;
 
 import io.covey.bucket.command.GroupCommand;
-import io.covey.bucket.command.LoanGrant;
-import io.covey.bucket.command.LoanReport;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.group.Loan.State;
+import io.covey.bucket.loan.LoanGrant;
+import io.covey.bucket.loan.LoanReport;
 import io.covey.bucket.memory.DeliveryAccount;
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.DropReport;

@@ -8,6 +8,8 @@ import io.covey.bucket.chunk.RunSize;
 import io.covey.bucket.chunk.RunSurvey;
 import io.covey.bucket.chunk.SpilledEntry;
 import io.covey.bucket.command.Command.StoreRetained.OnRejection;
+import io.covey.bucket.loan.GroupDeadLetter;
+import io.covey.bucket.loan.LoanReport;
 import io.covey.bucket.model.DelayedKey;
 import io.covey.bucket.model.DelayedMessage;
 import io.covey.bucket.model.GroupClaim;

@@ -1,6 +1,7 @@
 package io.covey.bucket.command;
 
 import io.covey.bucket.chunk.SpilledEntry;
+import io.covey.bucket.loan.GroupDeadLetter;
 import io.covey.bucket.model.DelayedKey;
 import io.covey.bucket.model.DelayedMessage;
 import io.covey.bucket.model.DeliveryWait;

@@ -1,4 +1,4 @@
-package io.covey.bucket.command;
+package io.covey.bucket.loan;
 
 import io.covey.bucket.model.UnknownFormatException;
 import io.covey.protocol.ByteReader;
@@ -88,7 +88,7 @@ public record GroupDeadLetter(int tag, Cause cause, String member, Message messa
         return read(in);
     }
 
-    static void write(ByteWriter out, GroupDeadLetter letter) {
+    public static void write(ByteWriter out, GroupDeadLetter letter) {
         boolean named = !letter.member.isEmpty();
         letter.message.write(out.varInt(letter.tag).u8(letter.cause.ordinal() | (named ? WITH_MEMBER : 0)));
         if (named) {
@@ -96,7 +96,7 @@ public record GroupDeadLetter(int tag, Cause cause, String member, Message messa
         }
     }
 
-    static GroupDeadLetter read(ByteReader in) {
+    public static GroupDeadLetter read(ByteReader in) {
         int tag = in.varInt();
         int cause = in.u8();
         Message message = Message.read(in);

@@ -1,4 +1,4 @@
-package io.covey.bucket.command;
+package io.covey.bucket.loan;
 
 /**
  * Packs what a group's queue stores with each message into one int: the slot of its key, its failed deliveries and its

@@ -1,4 +1,4 @@
-package io.covey.bucket.command;
+package io.covey.bucket.loan;
 
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -162,7 +162,7 @@ public record LoanReport(
         return begun.length + transferred.length;
     }
 
-    static void write(ByteWriter out, LoanReport report) {
+    public static void write(ByteWriter out, LoanReport report) {
         int flags = report.flags
                 | (report.overdue.length > 0 ? WITH_OVERDUE : 0)
                 | (report.failed.isEmpty() ? 0 : WITH_FAILED)
@@ -193,7 +193,7 @@ public record LoanReport(
         }
     }
 
-    static LoanReport read(ByteReader in) {
+    public static LoanReport read(ByteReader in) {
         long feed = in.varLong();
         int window = in.varInt();
         int flags = in.varInt();

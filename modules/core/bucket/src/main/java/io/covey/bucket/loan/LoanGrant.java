@@ -1,4 +1,4 @@
-package io.covey.bucket.command;
+package io.covey.bucket.loan;
 
 import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.GroupDeclaration;
