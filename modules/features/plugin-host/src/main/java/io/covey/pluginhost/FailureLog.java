@@ -41,8 +41,10 @@ final class FailureLog {
         counter(failure.reason).increment();
         if (isDue(failure.reason.label())) {
             Throwable cause = failure.isMissingClass() ? null : failure.getCause();
-            // What a function throws is a rule's error, and often quotes the payload.
-            boolean mayQuote = kind.equals("function") && cause != null && failure.reason == CallFailure.Reason.ERROR;
+            // What a function or a sink throws often quotes the payload. `covey sinks` shows the text.
+            boolean mayQuote = (kind.equals("function") || kind.equals("sink"))
+                    && cause != null
+                    && failure.reason == CallFailure.Reason.ERROR;
             LOG.warn(
                     "a call of a plugin failed; {} reason={}",
                     subject,

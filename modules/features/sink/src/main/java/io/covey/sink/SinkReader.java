@@ -9,6 +9,7 @@ import io.covey.config.SinkKeys;
 import io.covey.config.TargetKeys;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.Namespace;
+import io.covey.redaction.SettingMask;
 import io.covey.reload.FileChecksum;
 import io.covey.rules.Rule;
 import io.covey.rules.RuleSyntaxException;
@@ -169,7 +170,9 @@ final class SinkReader {
         Key<?> named = key.named(name);
         return new ConfigurationException(named + ": '"
                 + String.valueOf(configuration.shown(named.name())).replaceAll("\\s+", " ") + "' (from "
-                + configuration.source(named) + ") is invalid: " + cause.getMessage());
+                + configuration.source(named) + ") is invalid: "
+                + SettingMask.forErrors(Map.of(named.name(), configuration.text(named)))
+                        .maskIn(String.valueOf(cause.getMessage())));
     }
 
     private Supplier<Destination> external(String type, Rule rule) {

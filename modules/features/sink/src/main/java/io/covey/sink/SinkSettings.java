@@ -3,6 +3,10 @@ package io.covey.sink;
 import io.covey.bucket.model.Partitions;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.deadletter.DeadLetter;
+import io.covey.protocol.Message;
+import io.covey.redaction.SecretMask;
+import io.covey.redaction.SettingMask;
 import io.covey.rules.Rule;
 import io.covey.targets.SinkExtensions;
 import io.covey.targets.WriteResult;
@@ -11,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -113,6 +118,15 @@ public final class SinkSettings {
                 .check()
                 .whenComplete((result, bug) -> destination.close())
                 .thenApply(result -> result instanceof WriteResult.Retry failed ? failed.reason() : "");
+    }
+
+    /** Returns a decoder for the sink's dead letters. It masks their reasons, which earlier releases have stored unmasked. */
+    Function<Message, DeadLetter> letterDecoder() {
+        SecretMask secrets = SettingMask.forErrors(delivery.values);
+        return stored -> {
+            DeadLetter letter = SinkLetters.ofSink(stored);
+            return new DeadLetter(letter.failedAtMillis(), secrets.maskIn(letter.reason()), letter.content());
+        };
     }
 
     /** Returns whether the other settings were read from the same values. */

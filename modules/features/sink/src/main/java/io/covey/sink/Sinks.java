@@ -248,7 +248,7 @@ public final class Sinks {
         return new DeadLetterQueue(
                 Owner.SINKS.named(name),
                 () -> running == null ? null : node,
-                SinkLetters::ofSink,
+                sink.settings().letterDecoder(),
                 (serving, max) -> Objects.requireNonNull(running).replay(sink.settings(), max));
     }
 }

@@ -264,7 +264,8 @@ final class Supervisor {
             node.command(id, new MaintenanceCommand.ReadQueue(id, false, DeadLetterQueue.LISTED_MAX), result -> {
                 if (result instanceof Result.QueueContents contents) {
                     limit.sample(contents.first().stream()
-                            .map(entry -> SinkLetters.ofSink(entry.message()))
+                            .map(entry -> entry.message())
+                            .map(sink.settings().letterDecoder())
                             .toList());
                 }
             });

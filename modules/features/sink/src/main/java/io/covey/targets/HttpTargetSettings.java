@@ -5,7 +5,6 @@ import io.covey.config.HttpSinkKeys;
 import io.covey.config.TargetKeys;
 import io.covey.outbound.HttpSettings;
 import io.covey.redaction.SecretMask;
-import io.covey.redaction.UrlSecrets;
 import io.covey.rules.Template;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -50,7 +49,7 @@ final class HttpTargetSettings implements TargetFactory {
         method = section.get(HttpSinkKeys.METHOD).toUpperCase(Locale.ROOT);
         format = BodyFormat.valueOf(section.get(HttpSinkKeys.FORMAT).toUpperCase(Locale.ROOT));
         url = url(section, format);
-        secrets = secrets(section);
+        secrets = section.secrets();
         endpoint = endpoint(section, url);
         encoder = encoder(section, format);
         hasBodyTemplate = !section.get(TargetKeys.BODY).isEmpty();
@@ -64,18 +63,6 @@ final class HttpTargetSettings implements TargetFactory {
         int batchSize = section.get(TargetKeys.BATCH_SIZE);
         batchRecords = format.isBatched() ? batchSize : Math.min(batchSize, UNBATCHED_RECORDS_MAX);
         batchBytes = section.get(TargetKeys.BATCH_BYTES);
-    }
-
-    /** Collects what a server or a proxy may quote from a request, except the credentials, which can be reloaded. */
-    private static SecretMask secrets(SinkSection section) {
-        SecretMask secrets = new SecretMask();
-        new UrlSecrets(section.get(TargetKeys.URL)).addTo(secrets);
-        new UrlSecrets(section.get(HttpSinkKeys.PROXY)).addTo(secrets);
-        section.get(HttpSinkKeys.HEADERS)
-                .forEach(line ->
-                        secrets.addText(line.substring(line.indexOf(':') + 1).strip()));
-        secrets.addText(section.get(TargetKeys.BODY));
-        return secrets;
     }
 
     private static void allowOnlyHttpKeys(SinkSection section) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.covey.config.Configuration;
 import io.covey.dns.LookupFailures;
 import io.covey.redaction.SecretMask;
+import io.covey.redaction.SettingMask;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
@@ -39,7 +40,7 @@ public final class KafkaConnection {
 
     private final KafkaKeys keys;
     private final String clientId;
-    private final SecretMask secrets = new SecretMask();
+    private final SecretMask secrets;
     private final List<String> servers;
     private final int timeoutMillis;
     private final Map<String, String> passedThrough = new HashMap<>();
@@ -56,6 +57,9 @@ public final class KafkaConnection {
     KafkaConnection(SinkSection section, KafkaKeys keys, String clientId, Role role) {
         this.keys = keys;
         this.clientId = clientId;
+        secrets = SettingMask.forErrors(section.configuration()
+                .section(Configuration.entryOf(
+                                keys.servers().named(section.name()).name()) + "."));
         servers = servers(section, keys);
         timeoutMillis = section.configuration().millis(keys.timeout().named(section.name()));
         security = new KafkaSecurity(section, keys);

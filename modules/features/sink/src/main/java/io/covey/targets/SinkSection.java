@@ -6,6 +6,8 @@ import io.covey.config.Key;
 import io.covey.config.Secret;
 import io.covey.config.SinkKeys;
 import io.covey.config.TargetKeys;
+import io.covey.redaction.SecretMask;
+import io.covey.redaction.SettingMask;
 import io.covey.rules.RuleSyntaxException;
 import io.covey.rules.Template;
 import io.covey.tls.CertificateException;
@@ -27,6 +29,11 @@ record SinkSection(
     /** Returns a value as text. Secrets are not masked. */
     String text(Key<?> key) {
         return configuration.text(key.named(name));
+    }
+
+    /** Returns a mask for what a target may quote from the settings of a sink, except the password. */
+    SecretMask secrets() {
+        return SettingMask.forErrors(configuration.section("sinks." + name + "."));
     }
 
     int timeoutMillis() {

@@ -60,8 +60,8 @@ final class SqlTarget implements SinkTarget {
         });
     }
 
-    private static WriteResult retry(SQLException error, Cause otherwise) {
-        String reason = Reasons.line(String.valueOf(error.getMessage()));
+    private WriteResult retry(SQLException error, Cause otherwise) {
+        String reason = Reasons.line(settings.secrets.maskIn(String.valueOf(error.getMessage())));
         if (error instanceof JdbcPool.UnavailableException unavailable) {
             return new WriteResult.Retry(0, reason, unavailable.isSlow() ? Cause.TIMEOUT : Cause.UNREACHABLE);
         }

@@ -3,6 +3,7 @@ package io.covey.targets;
 import io.covey.config.SqlSinkKeys;
 import io.covey.config.TargetKeys;
 import io.covey.outbound.JdbcSettings;
+import io.covey.redaction.SecretMask;
 import io.covey.rules.Template;
 
 /** The validated configuration of a SQL sink. */
@@ -12,6 +13,7 @@ final class SqlTargetSettings implements TargetFactory {
     final SqlDialect dialect;
     final SqlStatement statement;
     final AssignedColumns assigned;
+    final SecretMask secrets;
     final String positionTable;
     final int batchRecords;
     final int batchBytes;
@@ -23,6 +25,7 @@ final class SqlTargetSettings implements TargetFactory {
         dialect = SqlDialect.of(database.url());
         statement = statement(section, dialect);
         assigned = new AssignedColumns(statement.withoutLiterals());
+        secrets = section.secrets();
         positionTable = section.get(SqlSinkKeys.POSITION_TABLE);
         if (!positionTable.matches("([A-Za-z_]\\w*\\.)?[A-Za-z_]\\w*")) {
             throw section.notAllowed(SqlSinkKeys.POSITION_TABLE, "TABLE or SCHEMA.TABLE, without quotes");

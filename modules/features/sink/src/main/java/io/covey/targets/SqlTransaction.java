@@ -201,7 +201,8 @@ final class SqlTransaction {
             if (!settings.dialect.isCausedByRecord(cause)) {
                 throw cause;
             }
-            return cause.getMessage() + " (SQLSTATE " + cause.getSQLState() + ")";
+            return settings.secrets.maskIn(String.valueOf(cause.getMessage())) + " (SQLSTATE " + cause.getSQLState()
+                    + ")";
         }
     }
 

@@ -58,6 +58,21 @@ public final class SecretMask {
         }
     }
 
+    /**
+     * Adds a text that is rarely a secret, such as a SQL literal, unless it is an ordinary word that an error needs for a
+     * column or a table. A long one is also masked where an error cuts it short.
+     */
+    void addUnlessOrdinary(String text) {
+        if (ORDINARY_WORD.matcher(text).matches()) {
+            return;
+        }
+        addText(text);
+        if (text.length() > DISTINCTIVE_LENGTH && !text.contains("${")) {
+            String head = text.substring(0, DISTINCTIVE_LENGTH);
+            secrets.putIfAbsent(head, Pattern.compile(Pattern.quote(head) + "[^\\s'\",)]*"));
+        }
+    }
+
     private void addWord(String word) {
         if (word.length() >= DISTINCTIVE_LENGTH) {
             add(word);

@@ -3,6 +3,7 @@ package io.covey.redaction;
 import static io.covey.redaction.SecretMask.MASK;
 
 import java.util.Arrays;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
@@ -20,16 +21,18 @@ public final class SettingMask {
     private static final Pattern LINE_SEPARATOR = Pattern.compile("[;\\n\\r]");
     private static final Pattern NAMED_VALUE = Pattern.compile("\\s*([\\w.-]+\\s*[:=]\\s*)(.*)");
     private static final Pattern ONLY_PLACEHOLDERS = Pattern.compile("(?:\\s|\\$\\{[\\w.]*+})*+");
-    private static final Pattern SQL_STRING = Pattern.compile("'(?:[^']|'')++(?:'|$)");
 
     private enum Kind {
         URL("(?!redirect-).*url|proxy", text -> new UrlSecrets(text).masked()),
         ADDRESSES("address|servers", text -> inUrls(text.replaceFirst("(?s).*@", MASK + "@"), UrlSecrets::new)),
         HEADERS("headers", text -> namedValues(text, ':')),
         PROPERTIES("properties", text -> namedValues(text, '=')),
+        TEXT("body|payload", SettingMask::whole),
         /** Some services take a token as the user name. */
-        TEXT("body|payload|user-name", SettingMask::whole),
-        SQL("sql|statement|(.*-)?query", text -> SQL_STRING.matcher(text).replaceAll("'" + MASK + "'")),
+        USER_NAME("user-name", SettingMask::whole),
+        SQL("sql|statement|(.*-)?query", SqlLiterals::masked),
+        /** Every token names the issuer, so its path is public. */
+        ISSUER("issuer", text -> inUrls(text, UrlSecrets::exceptPath)),
         OTHER(".*", text -> inUrls(text, UrlSecrets::credentialsOf));
 
         // Patterns and these functions are immutable.
@@ -59,6 +62,26 @@ public final class SettingMask {
         return text.isEmpty() ? text : Kind.of(key).mask.apply(text);
     }
 
+    /** Returns a mask for the errors of a target or a parser, which may quote what {@link #secrets} masks in these settings. */
+    public static SecretMask forErrors(Map<String, String> settings) {
+        SecretMask mask = new SecretMask();
+        settings.forEach((key, text) -> {
+            switch (Kind.of(key)) {
+                case URL -> new UrlSecrets(text).addTo(mask);
+                case HEADERS ->
+                    LINE_SEPARATOR
+                            .splitAsStream(text)
+                            .forEach(line -> mask.addText(
+                                    line.substring(line.indexOf(':') + 1).strip()));
+                case TEXT -> mask.addText(text);
+                case USER_NAME -> mask.addUnlessOrdinary(text);
+                case SQL -> SqlLiterals.addTo(mask, text);
+                case ADDRESSES, PROPERTIES, ISSUER, OTHER -> {} // no target is sent these as they are
+            }
+        });
+        return mask;
+    }
+
     /** Masks only the credentials of URLs, for the role {@code operate}, which has to edit the rest. */
     public static String credentials(String key, String text) {
         return Kind.of(key) == Kind.URL
@@ -75,8 +98,8 @@ public final class SettingMask {
     public static boolean isMasked(String key, String text) {
         return switch (Kind.of(key)) {
             case URL, ADDRESSES, HEADERS, PROPERTIES -> text.contains(MASK);
-            case TEXT -> text.equals(MASK);
-            case SQL, OTHER -> false;
+            case TEXT, USER_NAME -> text.equals(MASK);
+            case SQL, ISSUER, OTHER -> false;
         };
     }
 

@@ -58,6 +58,13 @@ public final class UrlSecrets {
         return new UrlSecrets(url, false);
     }
 
+    /** Finds all parts that can hold a secret, except the path. */
+    static UrlSecrets exceptPath(String url) {
+        UrlSecrets found = new UrlSecrets(url);
+        found.secrets.remove(found.path);
+        return found;
+    }
+
     /** Returns the index after the user info. An unescaped password may contain any of {@code @/?#}. */
     private int findUserInfo(boolean withUserName) {
         Matcher parameter = FIRST_PARAMETER.matcher(url);

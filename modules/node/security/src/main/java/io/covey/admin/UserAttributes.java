@@ -3,6 +3,7 @@ package io.covey.admin;
 import io.covey.access.ClientIdentity;
 import io.covey.auth.provider.AttributePairs;
 import io.covey.config.ConfigurationException;
+import io.covey.redaction.SecretAttributes;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -40,6 +41,24 @@ public final class UserAttributes {
                 attributes.put(name, value.toString());
             }
         }
+        return attributes;
+    }
+
+    /** Returns the given attributes, with the stored value in place of each that is only sent back as it was shown. */
+    static Map<String, String> unmasked(Map<String, String> given, Map<String, String> stored) {
+        Map<String, String> attributes = new TreeMap<>(given);
+        stored.forEach((name, value) -> attributes.replace(name, SecretAttributes.masked(name, value), value));
+        return attributes;
+    }
+
+    /** Like {@link #unmasked}, but rejects a mask that stands for no stored value. */
+    static Map<String, String> requireUnmasked(Map<String, String> given, Map<String, String> stored) {
+        Map<String, String> attributes = unmasked(given, stored);
+        attributes.forEach((name, value) -> {
+            if (SecretAttributes.isMasked(name, value) && !value.equals(stored.get(name))) {
+                throw new ConfigurationException("the attribute '" + name + "' is masked; send the whole value");
+            }
+        });
         return attributes;
     }
 

@@ -146,14 +146,23 @@ public final class Users {
             Objects.requireNonNullElse(profile.roles(), List.<String>of()).stream()
                     .filter(role -> !roles.containsKey(role))
                     .forEach(this::requireRole);
-            fields.put(name, withProfile(new JsonObject(), profile));
+            JsonObject user = withProfile(new JsonObject(), new Profile(profile.rules(), profile.roles(), null));
+            fields.put(
+                    name,
+                    profile.attributes() == null
+                            ? user
+                            : user.put(ATTRIBUTES, UserAttributes.checked(profile.attributes())));
         });
         return name -> find(
                 name,
-                user -> fields.containsKey(name)
-                        ? (user == null ? new JsonObject() : user.copy()).mergeIn(fields.get(name))
-                        : user,
+                user -> fields.containsKey(name) ? merged(user, fields.get(name)) : user,
                 role -> roles.containsKey(role) ? roles.get(role) : rulesOf(role));
+    }
+
+    private static JsonObject merged(@Nullable JsonObject user, JsonObject fields) {
+        JsonObject merged = (user == null ? new JsonObject() : user.copy()).mergeIn(fields);
+        return merged.put(
+                ATTRIBUTES, UserAttributes.checked(UserAttributes.unmasked(attributes(merged), attributes(user))));
     }
 
     private List<String> rulesOf(String role) {
@@ -314,7 +323,9 @@ public final class Users {
             user.put(ROLES, new JsonArray(profile.roles().stream().distinct().toList()));
         }
         if (profile.attributes() != null) {
-            user.put(ATTRIBUTES, UserAttributes.checked(profile.attributes()));
+            user.put(
+                    ATTRIBUTES,
+                    UserAttributes.checked(UserAttributes.requireUnmasked(profile.attributes(), attributes(user))));
         }
         return user;
     }

@@ -5,21 +5,17 @@ import io.covey.auth.provider.AuthRequest;
 import io.covey.auth.provider.JsonAttributes;
 import io.covey.broker.spi.Redaction;
 import io.covey.protocol.Identity;
+import io.covey.redaction.SecretAttributes;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Derives the {@link Identity} that leaves the broker from what the ACL sees, without secrets and ACL rules. */
 final class ReportedIdentity {
     /** The registered claims of RFC 7519 describe the token. They would add about 200 bytes to each row of a sink. */
     private static final Set<String> TOKEN_CLAIMS = Set.of("iss", "sub", "aud", "exp", "nbf", "iat", "jti");
-
-    /** A query such as SELECT * also returns columns with credentials. */
-    private static final Pattern SECRET_NAME = Pattern.compile(
-            "(?i).*(passw|secret|token|hash|salt|credential|(api|private|access)[_-]?key).*|pass|pwd?|key|pin");
 
     private ReportedIdentity() {}
 
@@ -54,7 +50,7 @@ final class ReportedIdentity {
         Map<String, String> reported = new HashMap<>(subject.attributes());
         reported.remove(ClientIdentity.ACL);
         reported.remove(ClientIdentity.RULES);
-        reported.keySet().removeIf(SECRET_NAME.asMatchPredicate());
+        reported.keySet().removeIf(SecretAttributes::isSecret); // SELECT * also returns columns with credentials
         reported.values().removeIf(JsonAttributes.UNUSABLE::equals);
         if (isOfToken) {
             reported.keySet().removeAll(TOKEN_CLAIMS);

@@ -141,7 +141,7 @@ public final class UsersApi {
             @Doc("true for a user that authenticates without a password, such as by certificate or JWT")
             boolean noPassword,
 
-            @Doc("values for ACL placeholders and the column client_attrs of rules")
+            @Doc("values for ACL placeholders and the column client_attrs of rules, with secrets masked")
             Map<String, String> attributes,
 
             @Doc("the ETag without its quotes, for If-Match")
@@ -168,7 +168,9 @@ public final class UsersApi {
             @Nullable
             Boolean noPassword,
 
-            @Doc("replaces all attributes of the user") @OmitIfNull @Nullable
+            @Doc("replaces all attributes of the user; a masked value that is sent back keeps its secret")
+            @OmitIfNull
+            @Nullable
             Map<String, String> attributes) {}
 
     /** The response of {@link #SAVE}. */

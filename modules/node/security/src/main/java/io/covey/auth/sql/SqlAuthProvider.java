@@ -10,6 +10,8 @@ import io.covey.auth.provider.JsonAttributes;
 import io.covey.auth.provider.VerifiedPasswordCache;
 import io.covey.connection.spi.AuthenticationStep;
 import io.covey.protocol.ReasonCode;
+import io.covey.redaction.SecretMask;
+import io.covey.redaction.SettingMask;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -44,6 +46,7 @@ public final class SqlAuthProvider implements AuthProvider {
     private final SqlQuery query;
     private final boolean filtersByPassword;
     private final @Nullable SqlQuery rulesQuery;
+    private final SecretMask literals;
     private final AuthResultCache answers;
     private final boolean isLast;
     private final AuthThreadPool threads;
@@ -74,6 +77,11 @@ public final class SqlAuthProvider implements AuthProvider {
         this.database = database;
         this.verified = verified;
         this.query = settings.query;
+        this.literals = SettingMask.forErrors(Map.of(
+                "query",
+                settings.query.text(),
+                "rules-query",
+                settings.rulesQuery == null ? "" : settings.rulesQuery.text()));
         this.filtersByPassword = query.filtersByPassword();
         this.rulesQuery = settings.rulesQuery;
         this.answers = new AuthResultCache(settings.cacheSeconds);
@@ -173,8 +181,8 @@ public final class SqlAuthProvider implements AuthProvider {
                 ReasonCode.SERVER_UNAVAILABLE, "the authentication database (auth.sql.url) is unavailable: " + why);
     }
 
-    private static String reason(SQLException failed) {
-        return String.valueOf(failed.getMessage());
+    private String reason(SQLException failed) {
+        return literals.maskIn(String.valueOf(failed.getMessage()));
     }
 
     private AuthResult verdict(AuthRequest client, List<SqlRow> users) throws SQLException {

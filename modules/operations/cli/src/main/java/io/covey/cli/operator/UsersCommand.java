@@ -33,6 +33,7 @@ import io.covey.cli.terminal.Table;
 import io.covey.config.ConfigurationException;
 import io.covey.config.TextFile;
 import io.covey.protocol.topic.Namespace;
+import io.covey.redaction.SecretAttributes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -284,7 +285,8 @@ public final class UsersCommand extends AdminCommand {
         if (given.attributes() != null
                 && !existing.attributes().isEmpty()
                 && !existing.attributes().equals(given.attributes())) {
-            replaced.add("other attributes");
+            boolean onlySecrets = existing.attributes().equals(SecretAttributes.masked(given.attributes()));
+            replaced.add(onlySecrets ? "secret attributes, which may differ" : "other attributes");
         }
         if (!replaced.isEmpty()) {
             throw new ConfigurationException("the user " + existing.name() + " exists and has "

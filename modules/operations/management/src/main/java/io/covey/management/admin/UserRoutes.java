@@ -23,6 +23,7 @@ import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
 import io.covey.management.http.Routes;
+import io.covey.redaction.SecretAttributes;
 import io.covey.rpc.ClusterRpc;
 import io.covey.rpc.RpcMethod;
 import io.vertx.ext.web.Router;
@@ -148,7 +149,7 @@ public final class UserRoutes implements Routes {
                 user.roles(),
                 user.rules(),
                 user.exists() && !user.hasPassword() && !user.isInFile(),
-                user.attributes(),
+                SecretAttributes.masked(user.attributes()),
                 EntityTags.ofUser(user));
     }
 
@@ -227,10 +228,19 @@ public final class UserRoutes implements Routes {
         notes.addList(RULES, before.rules(), after.rules());
         notes.addList(ROLES, before.roles(), after.roles());
         notes.addList("attributes", pairs(before), pairs(after));
+        after.attributes().forEach((attribute, value) -> {
+            String old = before.attributes().getOrDefault(attribute, value);
+            String shown = SecretAttributes.masked(attribute, value);
+            if (!old.equals(value) && SecretAttributes.masked(attribute, old).equals(shown)) {
+                notes.addValue("attribute " + attribute, shown, shown);
+            }
+        });
     }
 
     private static List<String> pairs(Users.Entry user) {
-        return user.attributes().entrySet().stream().map(Object::toString).toList();
+        return SecretAttributes.masked(user.attributes()).entrySet().stream()
+                .map(Object::toString)
+                .toList();
     }
 
     private void delete(UserPath path, Reply<ChangeStatus> reply) {

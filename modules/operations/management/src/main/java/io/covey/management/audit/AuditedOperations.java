@@ -5,12 +5,14 @@ import io.covey.api.ConfigurationApi.AuditedOperation;
 import io.covey.api.ConfigurationApi.ChangedValue;
 import io.covey.api.RestApi;
 import io.covey.api.binding.Endpoint;
+import io.covey.redaction.SecretAttributes;
 import io.covey.redaction.SettingMask;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -51,10 +53,17 @@ final class AuditedOperations {
                 operationOf(entry.request()));
     }
 
-    /** Releases before 0.6 have stored the paths, headers and bodies of sinks unmasked. */
+    /** Earlier releases have stored the attributes of users, and the paths, headers and bodies of sinks, unmasked. */
     private static ChangedValue masked(ChangedValue value) {
-        String before = value.oldValue() == null ? null : SettingMask.secrets(value.name(), value.oldValue());
-        String after = value.newValue() == null ? null : SettingMask.secrets(value.name(), value.newValue());
+        boolean isAttributes = value.name().equals("attributes");
+        UnaryOperator<String> mask =
+                isAttributes ? SecretAttributes::maskedPairs : text -> SettingMask.secrets(value.name(), text);
+        String before = value.oldValue() == null ? null : mask.apply(value.oldValue());
+        String after = value.newValue() == null ? null : mask.apply(value.newValue());
+        if (isAttributes && value.diff() != null) {
+            return new ChangedValue(
+                    value.name(), before, after, value.diff().stream().map(mask).toList());
+        }
         return Objects.equals(before, value.oldValue()) && Objects.equals(after, value.newValue())
                 ? value
                 : new ChangedValue(value.name(), before, after, null);

@@ -11,6 +11,7 @@ import io.covey.bucket.model.seen.LastConnection;
 import io.covey.management.query.ClusterTime;
 import io.covey.observability.DisconnectCauses;
 import io.covey.observability.MessageId;
+import io.covey.redaction.SecretAttributes;
 import java.time.Instant;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -104,7 +105,7 @@ final class ClientViews {
                 emptyToNull(latest.user()),
                 emptyToNull(latest.claimedUser()),
                 emptyToNull(latest.authMethod()),
-                latest.attributes().isEmpty() ? null : latest.attributes(),
+                latest.attributes().isEmpty() ? null : SecretAttributes.masked(latest.attributes()),
                 emptyToNull(latest.address()),
                 emptyToNull(latest.listener()),
                 latest.protocol(),

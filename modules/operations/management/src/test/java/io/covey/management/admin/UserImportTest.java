@@ -7,6 +7,7 @@ import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.text.Normalizer;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -190,5 +191,27 @@ class UserImportTest {
 
         assertThat(node.port.send("PUT", "/api/v1/users/ann", body).body()).contains("not valid UTF-8");
         node.send(404, "GET /users/ann");
+    }
+
+    @Test
+    void aSecretAttributeIsMaskedAndSurvivesBeingSentBack() throws Exception {
+        node.start("auth.allow-anonymous=false");
+        node.send(
+                200,
+                "PUT /users/ann {'password':'p','attributes':{'api_key':'first-key','db':'pg://ann:first-key@host/a'}}");
+        JsonObject shown = node.send(200, "GET /users/ann").getJsonObject("attributes");
+        assertThat(shown.getMap()).isEqualTo(Map.of("api_key", "****", "db", "pg://ann:****@host/a"));
+
+        node.send(200, "PUT /users/ann " + JsonObject.of("attributes", shown.put("site", "oslo")));
+        assertThat(node.send(200, "GET /export").encode())
+                .contains("first-key", "oslo")
+                .doesNotContain("****");
+
+        node.send(400, "PUT /users/ann {'attributes':{'new_token':'****'}}");
+        node.send(400, "PUT /users/ann {'attributes':{'db':'pg://ann:****@other/a'}}");
+        node.send(200, "PUT /users/ann " + JsonObject.of("attributes", shown.put("api_key", "second-key")));
+        assertThat(node.send(200, "GET /audit").encode())
+                .contains("attribute api_key")
+                .doesNotContain("first-key", "second-key");
     }
 }

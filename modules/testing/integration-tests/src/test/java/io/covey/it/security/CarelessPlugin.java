@@ -16,7 +16,8 @@ public final class CarelessPlugin implements Plugin {
         context.registerSink("hook", (name, options) -> {
             String settings = options.string("url") + " " + options.string("api-key");
             return rows -> {
-                throw new IOException("cannot use " + settings, new IllegalStateException(token));
+                throw new IOException(
+                        "cannot use " + settings + " for " + rows.getFirst().json(), new IllegalStateException(token));
             };
         });
     }

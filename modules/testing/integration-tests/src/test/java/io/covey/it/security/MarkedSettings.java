@@ -25,9 +25,8 @@ final class MarkedSettings {
 
     private static final Pattern SECRET_NAME =
             Pattern.compile(".*(password|secret|token|authorization|credentials|user-name|api-key)");
-    /** Browsers are sent to these, and tokens name the issuer. */
-    private static final Set<String> PUBLIC_URLS =
-            Set.of("management.oidc.issuer", "management.oidc.redirect-url", "listeners.tcp.paths");
+    /** Browsers are sent to these. */
+    private static final Set<String> PUBLIC_URLS = Set.of("management.oidc.redirect-url", "listeners.tcp.paths");
 
     /** What {@code covey check} has printed, by the setting that was tried. */
     final Map<String, String> checks = new LinkedHashMap<>();
@@ -52,6 +51,9 @@ final class MarkedSettings {
             shapes.addAll(List.of("~", "~\u0007"));
         } else if (!isText || key.matches(".*[.-]file") || PUBLIC_URLS.contains(key)) {
             return List.of();
+        } else if (key.endsWith("issuer")) {
+            shapes.addAll(List.of(
+                    "http://~User:~Password@HOST/realm", "http://~Token@HOST/?key=~Query", "htp://~Token@HOST"));
         } else if (key.endsWith("proxy")) {
             shapes.addAll(List.of("http://~User:~Password@HOST", "~User:~Password@HOST/~Path"));
         } else if (key.endsWith("url") || entry.meaning().matches("(\\w+: )?(the )?(\\w+ )?URL\\b.*")) {
@@ -73,8 +75,13 @@ final class MarkedSettings {
         } else if (key.matches(".*\\.(body|payload)")) {
             shapes.addAll(List.of("{\"routing_key\": \"~\", \"at\": \"${payload}\"}", "{\"key\": ~", "~ ${"));
         } else if (key.matches(".*[.-](statement|query)")) {
+            shapes.addAll(List.of(
+                    "INSERT INTO t VALUES ('~', ${topic})",
+                    "SELECT hash || '~' FROM t WHERE u = ${username}",
+                    "INSERT INTO t VALUES ('', '~', $$~Dollar$$, E'\\'~Escaped', ${topic})"));
+        } else if (key.endsWith(".sql")) {
             shapes.addAll(
-                    List.of("INSERT INTO t VALUES ('~', ${topic})", "SELECT hash || '~' FROM t WHERE u = ${username}"));
+                    List.of("SELECT '~' '~Next' FROM \"in\"", "SELECT regex_match(topic, '(~') AS a FROM \"in\""));
         }
         String marker = MARKER + key.replaceAll("\\W", "_");
         return shapes.stream()

@@ -82,6 +82,14 @@ class SecretMarkersTest {
         operator = new RoleHolder(node, "operate", directory);
         RoleHolder.Response stored = operator.send("PATCH", "/api/v1/configuration", Json.encode(overrides));
         assertThat(stored.status()).as(stored.body()).isEqualTo(200);
+        names.add("meter");
+        for (String secret : List.of(MARKER + "OldAttribute", MARKER + "Attribute")) {
+            Map<String, String> attributes =
+                    Map.of("client_secret", secret, "feed", "https://ann:" + secret + "@example.com/");
+            String user = Json.encode(Map.of("password", "secret", "attributes", attributes));
+            assertThat(operator.send("PUT", "/api/v1/users/meter", user).status())
+                    .isEqualTo(200);
+        }
     }
 
     @AfterAll
