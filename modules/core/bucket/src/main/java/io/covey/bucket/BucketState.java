@@ -421,19 +421,25 @@ public final class BucketState {
     /** Makes all attempts of a publish agree on whether it is a dead letter, even if a validation changes [exactly once]. */
     private Result receiveQos2(Command.ReceiveQos2 receive, long nowMillis) {
         Result result = connections.receive(receive);
-        if (!(result instanceof Result.Qos2Received received) || !(received.repeated() || receive.invalid())) {
+        if (!(result instanceof Result.Qos2Received received)
+                || !(received.repeated() || receive.invalid() || receive.denied())) {
             return result;
         }
         long incarnation =
                 Objects.requireNonNull(sessions.find(receive.clientId())).incarnation();
-        DeduplicationId choice = DeduplicationId.ofClient(
-                        receive.clientId(), incarnation, received.number(), received.floor())
-                .derive(Derivation.CHOSEN_INVALID);
+        DeduplicationId id =
+                DeduplicationId.ofClient(receive.clientId(), incarnation, received.number(), received.floor());
+        DeduplicationId invalid = id.derive(Derivation.CHOSEN_INVALID);
+        DeduplicationId denied = id.derive(Derivation.CHOSEN_DENIED);
         if (!received.repeated()) {
-            appendOrigins.record(choice, nowMillis);
+            appendOrigins.record(receive.denied() ? denied : invalid, nowMillis);
         }
         return new Result.Qos2Received(
-                received.number(), received.floor(), received.repeated(), appendOrigins.isDuplicate(choice));
+                received.number(),
+                received.floor(),
+                received.repeated(),
+                appendOrigins.isDuplicate(invalid),
+                appendOrigins.isDuplicate(denied));
     }
 
     private Result advanceWatermark(Command.AdvanceWatermark advance, long nowMillis) {

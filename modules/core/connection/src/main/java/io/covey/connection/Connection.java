@@ -441,7 +441,10 @@ public final class Connection {
 
     private void end(ReasonCode reason, boolean publishWill, long expirySeconds) {
         long lastSent = live().deliveries.lastSentSequence();
-        boolean refused = publishWill && will != null && !live().inbound.mayPublish(will);
+        boolean refused = publishWill
+                && will != null
+                && !live().inbound.mayPublish(will)
+                && !publishes.keepsDeniedWill(will.topic(), will.qos(), will.retain());
         closeReason = reason;
         close();
         if (refused) {

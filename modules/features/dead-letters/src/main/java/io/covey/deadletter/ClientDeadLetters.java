@@ -31,11 +31,16 @@ public final class ClientDeadLetters implements DeadLetterBudget {
     private final boolean keepsBacklogs;
     private final AtomicLongArray invalidBytes = new AtomicLongArray(PUBLISHER_SLOTS);
     private final Map<Integer, List<Result.SinkQueueList.Queue>> listings = new ConcurrentHashMap<>();
+
+    /** The quotas of the tenants that have had denied messages on this node, as of their latest one. */
+    private final Map<String, Long> tenantQuotas = new ConcurrentHashMap<>();
+
     private Set<Integer> polling = ConcurrentHashMap.newKeySet();
     private @Nullable Node node;
     private long polls;
     private volatile boolean stored;
     private volatile BacklogBudget backlogs = BacklogBudget.EMPTY;
+    private volatile DenialBudget denials = DenialBudget.EMPTY;
     private volatile List<Usage> usage = List.of();
 
     /** The size of all queues of one owner. */
@@ -63,6 +68,13 @@ public final class ClientDeadLetters implements DeadLetterBudget {
     }
 
     @Override
+    public long limitForDenied(String tenant, long quotaBytes) {
+        stored = true;
+        tenantQuotas.compute(tenant, (name, before) -> quotaBytes == Long.MAX_VALUE ? null : quotaBytes);
+        return denials.share(tenant, quotaBytes, monitor.reserve());
+    }
+
+    @Override
     public boolean keepsBacklog(String filter, long publishedAtMillis) {
         stored = true;
         return keepsBacklogs && backlogs.keeps(filter, publishedAtMillis);
@@ -80,9 +92,12 @@ public final class ClientDeadLetters implements DeadLetterBudget {
             backlogs = backlogs.after(
                     listings.values(), monitor.reserve(), current.operatorLoop().clusterMillis());
         }
+        denials = DenialBudget.of(listings.values(), monitor.reserve());
         long before = bytesOf(Owner.INVALID);
         usage = Stream.of(
-                        measure(Owner.INVALID, DeadLetterQueueId.INVALID_MESSAGES.name()), measure(Owner.BACKLOGS, "*"))
+                        measure(Owner.INVALID, DeadLetterQueueId.INVALID_MESSAGES.name()),
+                        measure(Owner.BACKLOGS, "*"),
+                        measure(Owner.DENIED, "*"))
                 .filter(each -> each.letters > 0)
                 .toList();
         if (bytesOf(Owner.INVALID) < before) { // a replay or a purge
@@ -129,7 +144,9 @@ public final class ClientDeadLetters implements DeadLetterBudget {
         }
         // Floods of invalid messages are rejected from half of the limit.
         monitor.configure(owner, Map.of(name, Math.max(1, monitor.reserve() / (owner == Owner.INVALID ? 2 : 1))));
-        boolean full = monitor.measure(owner, name, bytes) || (owner == Owner.BACKLOGS && backlogs.isAtQueueLimit());
+        boolean full = monitor.measure(owner, name, bytes)
+                || (owner == Owner.BACKLOGS && backlogs.isAtQueueLimit())
+                || (owner == Owner.DENIED && denials.isFull(tenantQuotas, monitor.reserve()));
         return new Usage(owner, letters, bytes, full);
     }
 }

@@ -90,7 +90,7 @@ public final class DeadLetterQueue {
         Node node = serving.get();
         return node == null
                 ? CompletableFuture.completedFuture(new ReplayResult(0, 0, NOT_SERVING))
-                : replay.start(node, Math.max(0, max)).thenCompose(this::deleteEmptyBacklog);
+                : replay.start(node, Math.max(0, max)).thenCompose(this::deleteIfEmpty);
     }
 
     /** Deletes all dead letters, and returns how many there were just before. */
@@ -157,12 +157,12 @@ public final class DeadLetterQueue {
                     }
                     return purged;
                 })
-                .thenCompose(this::deleteEmptyBacklog);
+                .thenCompose(this::deleteIfEmpty);
     }
 
-    /** Deletes the queue of a backlog if it is empty, because clients can create any number. Passes the result on. */
-    private <T> CompletableFuture<T> deleteEmptyBacklog(T result) {
-        if (name.owner() != Owner.BACKLOGS) {
+    /** Deletes the queue of a backlog or a user if it is empty, because clients can create any number. Passes the result on. */
+    private <T> CompletableFuture<T> deleteIfEmpty(T result) {
+        if (name.owner() != Owner.BACKLOGS && name.owner() != Owner.DENIED) {
             return CompletableFuture.completedFuture(result);
         }
         return command(new MaintenanceCommand.DeleteUnchanged(id, 0, 0, Long.MAX_VALUE))
@@ -191,7 +191,7 @@ public final class DeadLetterQueue {
                     LOG.info("dead letters purged; queue={} tenant={} count={}", id, tenant, done.purged);
                     return done;
                 })
-                .thenCompose(this::deleteEmptyBacklog);
+                .thenCompose(this::deleteIfEmpty);
     }
 
     private CompletableFuture<TenantPurge> continuePurge(String tenant, TenantPurge before, long deadlineNanos) {

@@ -1,5 +1,6 @@
 package io.covey.deadletter;
 
+import io.covey.bucket.deadletter.DeniedQueue;
 import io.covey.bucket.model.SessionKind;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,8 @@ public record DeadLetterQueueId(Owner owner, String name) {
         BACKLOGS(SessionKind.SINK_QUEUE, "$backlog:"),
         /** Has only {@link #INVALID_MESSAGES}. */
         INVALID(SessionKind.SINK_QUEUE, "$invalid/"),
+        /** The messages that the ACL has denied to one user. The name is that user, with the prefix of its tenant. */
+        DENIED(SessionKind.SINK_QUEUE, DeniedQueue.NAME_PREFIX),
         SINKS(SessionKind.SINK_QUEUE, ""),
         BRIDGES(SessionKind.BRIDGE, "");
 
@@ -67,7 +70,7 @@ public record DeadLetterQueueId(Owner owner, String name) {
     /** Describes where a replay sends a letter that names no receivers itself. */
     String receivers() {
         return switch (owner) {
-            case SOURCES, INVALID -> "all subscribers";
+            case SOURCES, INVALID, DENIED -> "all subscribers";
             case GROUPS, BACKLOGS -> name;
             case SINKS, BRIDGES -> toString();
         };

@@ -45,7 +45,7 @@ public final class MessageDeadLetters {
         SinkPort port = node.sinkPorts().get(node.operatorShard());
         return switch (queue.owner()) {
             case GROUPS, BACKLOGS -> new GroupReplay(queue, max, port);
-            case INVALID -> new InvalidReplay(max, port);
+            case INVALID, DENIED -> new RejectedReplay(queue, max, port);
             case BRIDGES -> new BridgeReplay(node, queue.name(), max);
             case SINKS, SOURCES -> throw new IllegalArgumentException("the replay of " + queue + " needs its rule");
         };

@@ -82,11 +82,11 @@ public final class AccessKeys {
             .duration(Unit.SECONDS, 60, 0, 86_400);
 
     public static final Key<String> REFUSED_PUBLISH = KEYS.define("access.refused-publish")
-            .describe("action on a PUBLISH that the ACL denies; reject: return a reason code to MQTT 5 clients, and"
-                    + " close an MQTT 3 connection at QoS 1 or 2; drop: like reject, but acknowledge and discard an MQTT 3"
-                    + " message; disconnect: always close the connection")
+            .describe("action on a PUBLISH that the ACL denies; MQTT 5 clients get a reason code, and an MQTT 3"
+                    + " message at QoS 1 or 2 is acknowledged and kept (dead-letter), acknowledged and discarded (drop), or"
+                    + " closes its connection (reject); disconnect: always close the connection")
             .knownAs("authorization.deny_action", "", "")
-            .choice("reject", List.of("reject", "drop", "disconnect"));
+            .choice("dead-letter", List.of("dead-letter", "reject", "drop", "disconnect"));
 
     public static final Key<String> DENIED_DELIVERY = KEYS.define("access.denied-delivery")
             .describe("action on a QoS 1 or 2 message of a persistent session whose topic the ACL denies to the"

@@ -80,7 +80,7 @@ public enum ClientMessage {
             "Raise mqtt.subscriptions-per-client or mqtt.subscription-bytes if set, or see `covey status`"),
     PUBLISH_DENIED(
             "the client is not authorized to publish to the topic",
-            "Allow the topic in the ACL, or set access.refused-publish=drop to keep such clients connected"),
+            "Allow the topic in the ACL, or set access.refused-publish=dead-letter to keep such clients connected"),
     PUBLISH_RATE(
             "the client exceeded its publish rate limit", "Raise mqtt.client.message-rate or mqtt.client.byte-rate"),
     RECEIVE_MAXIMUM(

@@ -130,6 +130,12 @@ record DropExplanation(String reason, String limit, long value, String remedy) {
                 withoutLimit(reason, "Their tenant has reached a quota, or is deleted; see `covey tenants`");
             case WILL_DENIED -> withoutLimit(reason, "Allow the will's topic in the ACL");
             case DELAYED_DENIED -> withoutLimit(reason, "They were delayed, and the ACL no longer allows their topic");
+            case DENIED_LETTERS_FULL ->
+                withoutLimit(
+                        reason,
+                        "The ACL denies them, and their user has no space for more dead letters; allow the topic, and replay or purge the queue with `covey dead-letters`");
+            case USER_DELETED ->
+                withoutLimit(reason, "An operator deleted the user of these wills or delayed messages");
             case TOPIC_TOO_LONG -> withoutLimit(reason, "Shorten the client id or the topic");
             case INVALID ->
                 withoutLimit(reason, "They are invalid, or their tenant is deleted; see `covey validations`");

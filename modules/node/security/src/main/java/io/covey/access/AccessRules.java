@@ -85,8 +85,10 @@ public final class AccessRules implements AccessControl {
         recordRules(configuration);
         this.source = source;
         this.denialPolicy = new DenialPolicy(
-                DenialPolicy.Publish.valueOf(
-                        configuration.get(AccessKeys.REFUSED_PUBLISH).toUpperCase(Locale.ROOT)),
+                DenialPolicy.Publish.valueOf(configuration
+                        .get(AccessKeys.REFUSED_PUBLISH)
+                        .toUpperCase(Locale.ROOT)
+                        .replace('-', '_')),
                 configuration.get(AccessKeys.DENIED_DELIVERY).equals("withhold"));
 
         this.denials = denials;

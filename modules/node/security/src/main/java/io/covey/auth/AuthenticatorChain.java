@@ -23,6 +23,7 @@ import io.covey.connection.spi.AuthenticationStep;
 import io.covey.connection.spi.Credential;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.Connect;
+import io.covey.protocol.topic.Namespace;
 import io.covey.reload.PreparedChange;
 import java.nio.file.Path;
 import java.util.List;
@@ -270,6 +271,14 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
      */
     public ClientIdentity withStoredRules(ClientIdentity client) {
         return admission.withStoredRules(client);
+    }
+
+    /** Returns whether a scoped topic is in the namespace that the client has now [tenant isolation]. */
+    boolean mayUse(ClientIdentity client, String topic) {
+        Namespace own = Namespace.containing(client.clientId());
+        return own.isTenant()
+                ? own.owns(topic)
+                : !Namespace.isScoped(topic) || tenancy.revocation(Namespace.ALL, client.userName()) == null;
     }
 
     /** Returns the owner for a session of this user name, or the empty string if no client could prove the name. */

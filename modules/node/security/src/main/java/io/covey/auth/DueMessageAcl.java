@@ -1,6 +1,5 @@
 package io.covey.auth;
 
-import io.covey.access.AccessControl;
 import io.covey.access.ClientIdentity;
 import io.covey.auth.password.UserLookup;
 import io.covey.auth.provider.AclAttribute;
@@ -11,12 +10,14 @@ import io.vertx.core.json.JsonArray;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
- * Authorizes a will or a delayed message when it is due. That may be long after its connection has closed, and on
- * another node, so the message stores its client's listener and identity. Thread-safe.
+ * Authorizes a will or a delayed message when it is due, and a denied message when it is replayed. That may be long after
+ * its connection has closed, and on another node, so the message stores its client's listener and identity. Thread-safe.
  */
 public final class DueMessageAcl implements DueMessageAuthorizer {
     private static final int FIRST_ATTRIBUTE = 3;
@@ -55,26 +56,65 @@ public final class DueMessageAcl implements DueMessageAuthorizer {
     }
 
     @Override
+    public String userOf(String subject) {
+        return Objects.requireNonNullElse(new JsonArray(subject).getString(1), "");
+    }
+
+    @Override
     public boolean mayPublish(String clientId, String subject, Message message) {
-        JsonArray fields = new JsonArray(subject);
-        Map<String, String> attributes = new HashMap<>();
-        for (int i = FIRST_ATTRIBUTE; i < fields.size(); i += 2) {
-            attributes.put(fields.getString(i), fields.getString(i + 1));
-        }
-        String topic = Namespace.local(message.topic());
-        AccessControl access = chain.access().ofListener(fields.getString(0));
-        ClientIdentity client = new ClientIdentity(clientId, fields.getString(1), fields.getString(2), attributes);
-        if (access.asksService(client)) {
+        Sender sender = Sender.of(clientId, subject);
+        ClientIdentity client = sender.client;
+        if (chain.access().ofListener(sender.listener).asksService(client)) {
             // The message must not depend on the service being up, so its earlier decision stands.
-            Object rule = Map.of("permission", "allow", "action", "publish", "topic", "eq " + topic);
+            Object rule = Map.of(
+                    "permission", "allow", "action", "publish", "topic", "eq " + Namespace.local(message.topic()));
+            Map<String, String> attributes = new HashMap<>(client.attributes());
             attributes.put(ClientIdentity.ACL, AclAttribute.object(List.of(rule)));
             client = new ClientIdentity(clientId, client.userName(), client.address(), attributes);
         }
         AtomicBoolean allowed = new AtomicBoolean();
-        access.permit(
-                chain.withStoredRules(client),
-                permissions -> allowed.set(
-                        permissions != null && permissions.mayPublish(topic, message.qos(), message.retain())));
+        decide(sender.listener, client, message, decision -> allowed.set(decision == Decision.ALLOWED));
         return allowed.get();
+    }
+
+    @Override
+    public void authorizeReplay(String clientId, String subject, Message message, Consumer<Decision> decided) {
+        Sender sender = Sender.of(clientId, subject);
+        chain.lookUp(sender.client)
+                .then(
+                        () -> decide(sender.listener, sender.client, message, decided),
+                        refused -> decided.accept(Decision.UNAVAILABLE));
+    }
+
+    private void decide(String listener, ClientIdentity client, Message message, Consumer<Decision> decided) {
+        if (!chain.mayUse(client, message.topic())) {
+            decided.accept(Decision.DENIED);
+            return;
+        }
+        String topic = Namespace.local(message.topic());
+        chain.access().ofListener(listener).permit(chain.withStoredRules(client), permissions -> {
+            if (permissions == null) {
+                decided.accept(Decision.UNAVAILABLE);
+            } else {
+                decided.accept(
+                        permissions.mayPublish(topic, message.qos(), message.retain())
+                                ? Decision.ALLOWED
+                                : Decision.DENIED);
+            }
+        });
+    }
+
+    /** A decoded result of {@link #subjectOf}. */
+    private record Sender(String listener, ClientIdentity client) {
+        static Sender of(String clientId, String subject) {
+            JsonArray fields = new JsonArray(subject);
+            Map<String, String> attributes = new HashMap<>();
+            for (int i = FIRST_ATTRIBUTE; i < fields.size(); i += 2) {
+                attributes.put(fields.getString(i), fields.getString(i + 1));
+            }
+            return new Sender(
+                    fields.getString(0),
+                    new ClientIdentity(clientId, fields.getString(1), fields.getString(2), attributes));
+        }
     }
 }

@@ -57,7 +57,6 @@ auth.password-file=p & cluster.format-version=14 | cluster.format-version=auto |
                     auth.password-file=p | auth.password-file= | its first member
 bridges.b.topics=a/# in 1; b | bridges.b.topics=a/# in 1; b out 0 | rule without a QoS
 bridges.b.topics=a in "" x/ | bridges.b.topics=a "" 2 x/ | rule without a QoS
-access.rules=allow all | access.refused-publish=drop | access.refused-publish now
 tenancy.attribute=site | tenancy.required=true | tenancy.required now
 tenancy.attribute=site | tenancy.metrics-tenants=500 | own traffic counters
 auth.jwt.key-file=k | auth.jwt.require-expiry=true | the claim exp

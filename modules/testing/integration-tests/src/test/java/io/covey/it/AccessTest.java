@@ -1,7 +1,6 @@
 package io.covey.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,7 +94,7 @@ class AccessTest {
         }
     }
 
-    /** MQTT 3 has no reason code for a denied publish, so the connection closes instead. */
+    /** MQTT 3 has no reason code for a denied publish, so the message becomes a dead letter. */
     @Test
     void olderClientsAreServedToo() throws Exception {
         MqttConnectOptions options = new MqttConnectOptions();
@@ -110,18 +109,15 @@ class AccessTest {
 
             int granted = old.subscribeWithResponse("news/#").getGrantedQos()[0];
             int denied = grantedOrRefused(old, "old/#");
-            assertThatThrownBy(() -> old.publish("old/1", new byte[1], 1, false))
-                    .isInstanceOf(MqttException.class);
+            old.publish("old/1", new byte[1], 1, false);
             editor.publish("old/end", false);
 
             assertThat(granted).isEqualTo(1);
             assertThat(denied).isEqualTo(refused);
             assertThat(editor.topicsUntil("old/end")).isEmpty();
-            Waiting.until("the client notices", () -> !old.isConnected());
-            Waiting.untilDone(
-                    "the log has the reason",
-                    () -> assertThat(nodes.node(0).log())
-                            .contains("the client is not authorized to publish to the topic"));
+            assertThat(nodes.node(1).get("/api/v1/dead-letters/denied.ann"))
+                    .contains("old/1", "the ACL denies the topic");
+            old.disconnect();
         } finally {
             old.close();
         }

@@ -2,6 +2,7 @@ package io.covey.broker.delayed;
 
 import io.covey.broker.lane.Lanes;
 import io.covey.broker.publish.Admission;
+import io.covey.broker.publish.DueDenials;
 import io.covey.broker.publish.InternalPublisher;
 import io.covey.broker.publish.Publication;
 import io.covey.broker.publish.RejectionPolicy;
@@ -42,6 +43,7 @@ public final class DelayedPublisher {
     private final Admission admission;
     private final Lanes lanes;
     private final PendingAuthorizations unauthorized;
+    private final DueDenials denials;
     private final Map<String, ClientQueue> queues = new HashMap<>();
 
     private record DueMessage(OutboxEffect.PublishDelayed effect, Runnable done) {}
@@ -51,6 +53,7 @@ public final class DelayedPublisher {
         this.context = context;
         this.limits = limits;
         this.admission = admission;
+        this.denials = new DueDenials(context.loop(), admission, lanes);
         this.unauthorized = new PendingAuthorizations(context.loop(), context.status());
     }
 
@@ -119,12 +122,13 @@ public final class DelayedPublisher {
             if (publication.violation() == null) {
                 add(publication);
             } else {
+                boolean needsReceipt = publication.message.isTracked() && Admission.isDenied(publication);
+                denials.settle(
+                        publication,
+                        delayed.message(),
+                        delayed.subject(),
+                        needsReceipt ? () -> reportDenial(publication.message, origin, due.done) : due.done);
                 messages.remove(origin.number());
-                if (publication.message.isTracked() && Admission.isDenied(publication)) {
-                    reportDenial(publication.message, origin, due.done);
-                } else {
-                    context.loop().atEndOfTurn(due.done);
-                }
             }
             resume();
         }

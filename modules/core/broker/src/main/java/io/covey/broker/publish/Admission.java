@@ -11,9 +11,14 @@ import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.Tracer;
 import io.covey.broker.tenant.Remainder;
 import io.covey.broker.waiting.PublishWait;
+import io.covey.bucket.command.DeclarationCommand;
 import io.covey.bucket.command.DeduplicationId;
+import io.covey.bucket.deadletter.DeniedQueue;
+import io.covey.bucket.deadletter.MessageLetter;
 import io.covey.bucket.model.DropReport.Cause;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.numbering.Derivation;
 import io.covey.connection.publish.DelayedTopic;
 import io.covey.connection.publish.PublishChecks;
 import io.covey.connection.settings.SessionSettings;
@@ -38,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  * reports it to metrics and traces. A new rule belongs in {@link #validate}. Confined to the shard's event loop.
  */
 public final class Admission {
-    private static final Violation DENIED = new Violation(ReasonCode.NOT_AUTHORIZED, "the ACL denies the topic");
+    private static final Violation DROPPED =
+            new Violation(ReasonCode.NOT_AUTHORIZED, "its publisher is not authorized");
 
     /** The publisher of client events in the traffic statistics. */
     private static final String EVENTS = "$events";
@@ -123,7 +129,48 @@ public final class Admission {
         return publication;
     }
 
-    /** Applies its tenant's rules to an invalid message that is to become a dead letter. */
+    /**
+     * Admits a connection's publish that the ACL denies, as a dead letter. It is validated when it is replayed.
+     *
+     * @param delaySeconds -1 unless the message is delayed
+     */
+    Publication admitDenied(
+            MessageSource source,
+            SessionHandle connection,
+            PublicationOwner owner,
+            Message message,
+            long token,
+            int packetId,
+            int delaySeconds) {
+        Publication publication =
+                new Publication(source, owner, message, connection.clientId(), token, packetId, delaySeconds);
+        publication.violation = Violation.DENIED;
+        if (state.storageFull()) {
+            publication.refused = QuotaReason.STORAGE;
+        }
+        return publication;
+    }
+
+    /** Returns the command that keeps a denied message in its user's queue. */
+    DeclarationCommand.AppendDeadLetter deniedLetter(Publication denied, MessageLetter letter) {
+        // A due message was accepted, and only moves. It is measured like the others, so the budget learns of it.
+        long share = state.deadLetterBudget()
+                .limitForDenied(Namespace.tenantOf(denied.publisher), tenants.queuedBytesMax(denied.publisher));
+        boolean moves = denied.source == MessageSource.WILL || denied.source == MessageSource.DELAYED;
+        DeduplicationId origin = denied.origin;
+        return new DeclarationCommand.AppendDeadLetter(
+                DeniedQueue.of(denied.publisher, dueMessages.userOf(letter.subject())),
+                letter.encode(QoS.AT_LEAST_ONCE, Message.NEVER),
+                origin == null ? null : origin.derive(Derivation.STORED_AS_INVALID),
+                moves ? Long.MAX_VALUE : Math.min(share, Long.MAX_VALUE - 1));
+    }
+
+    /** Returns the ACL for messages whose client may be offline. Thread-safe. */
+    public DueMessageAuthorizer authorizer() {
+        return dueMessages;
+    }
+
+    /** Applies its tenant's rules to an invalid or denied message that is to become a dead letter. */
     void admitDeadLetter(Publication invalid) {
         tenants.admitDeadLetter(invalid);
     }
@@ -245,8 +292,8 @@ public final class Admission {
     }
 
     /**
-     * Admits the will or the delayed message of an outbox entry, if the current ACL allows it. The caller must not start it
-     * if it has a violation.
+     * Admits the will or the delayed message of an outbox entry, if the current ACL allows it. If it has a violation,
+     * the caller must pass it to {@link DueDenials} instead of starting it.
      *
      * @param subject the client's {@code Credential.subject}, or the empty string
      */
@@ -258,23 +305,27 @@ public final class Admission {
             String subject,
             DeduplicationId origin) {
         Publication publication = create(source, owner, capExpiry(message), clientId, origin.number(), origin);
-        if (subject.isEmpty() || dueMessages.mayPublish(clientId, subject, message)) {
+        boolean deleted = !subject.isEmpty() && dueMessages.isDeleted(clientId, subject);
+        if (subject.isEmpty() || (!deleted && dueMessages.mayPublish(clientId, subject, message))) {
             return admit(publication);
         }
-        drops.report(
-                source == MessageSource.WILL ? Cause.WILL_DENIED : Cause.DELAYED_DENIED,
-                source,
-                clientId,
-                publication.message);
+        // A dead letter would outlast the deletion of its user or tenant.
+        boolean kept = !deleted
+                && !tenants.isDeleted(message.topic())
+                && state.members().formatVersion() >= FormatVersion.DENIED_LETTERS;
+        if (!kept) {
+            Cause denial = source == MessageSource.WILL ? Cause.WILL_DENIED : Cause.DELAYED_DENIED;
+            drops.report(deleted ? Cause.USER_DELETED : denial, source, clientId, publication.message);
+        }
         Publication denied =
                 features.receipts().stamp(publication, limits.sessionSettings().extensions());
-        denied.violation = DENIED;
+        denied.violation = kept ? Violation.DENIED : DROPPED;
         return denied;
     }
 
     /** Returns whether the ACL has denied a result of {@link #admitDue}. */
     public static boolean isDenied(Publication publication) {
-        return DENIED.equals(publication.violation);
+        return Violation.DENIED.equals(publication.violation) || DROPPED.equals(publication.violation);
     }
 
     private Publication admit(Publication received) {

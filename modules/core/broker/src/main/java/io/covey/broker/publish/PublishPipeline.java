@@ -34,8 +34,10 @@ import io.covey.connection.spi.PublishHandler;
 import io.covey.connection.spi.PublishOutcome;
 import io.covey.connection.spi.WillRejection;
 import io.covey.protocol.Message;
+import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
+import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.SparkplugMetrics;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -53,6 +55,8 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
     private static final Violation TENANT_QUOTA = Violation.retryable("the tenant has reached its quota");
     private static final Violation DEAD_LETTERS_FULL =
             Violation.retryable("the dead letters of invalid messages are full");
+    private static final Violation NO_MEMORY_FOR_LETTER =
+            Violation.retryable("the memory of a node or a partition is full");
     private static final Violation WAS_INVALID = new Violation(
             ReasonCode.PAYLOAD_FORMAT_INVALID, "a validation rejected its first transmission", false, true);
     private static final Violation FOLLOWS_REJECTED = Violation.retryable("a quota has rejected an earlier message");
@@ -151,10 +155,42 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
 
     @Override
     public void publishDelayed(long token, Message message, int packetId, int delaySeconds) {
+        add(token, message, packetId, delaySeconds, false);
+    }
+
+    @Override
+    public boolean keepsDenied() {
+        return shard.status.hasFormat(FormatVersion.DENIED_LETTERS)
+                && !session.credential().subject().isEmpty();
+    }
+
+    @Override
+    public void publishDenied(long token, Message message, int packetId, int delaySeconds) {
+        add(token, message, packetId, delaySeconds, true);
+    }
+
+    @Override
+    public boolean keepsDeniedWill(String topic, QoS qos, boolean retain) {
+        // The will has the credentials of the CONNECT, which may allow more than those of a re-authentication.
+        String subject = session.firstCredential().subject();
+        String scoped = Namespace.containing(session.clientId()).topic(topic);
+        Message will = new Message(scoped, new byte[0], qos, retain, Properties.EMPTY, 0, Message.NEVER);
+        return shard.status.hasFormat(FormatVersion.DENIED_LETTERS)
+                && !subject.isEmpty()
+                && !shard.admission.authorizer().mayPublish(session.clientId(), subject, will);
+    }
+
+    private void add(long token, Message message, int packetId, int delaySeconds, boolean denied) {
         boolean resendable = message.qos() != QoS.AT_MOST_ONCE;
-        Publication publication = resendable && awaitingResend != null // [MQTT-4.6.0-6] it would overtake the resend
-                ? Admission.reject(wire.source(), session, this, message, token, packetId, awaitingResend)
-                : shard.admission.admit(wire.source(), session, this, message, token, packetId, delaySeconds);
+        Publication publication;
+        if (resendable && awaitingResend != null) { // [MQTT-4.6.0-6] it would overtake the resend
+            publication = Admission.reject(wire.source(), session, this, message, token, packetId, awaitingResend);
+        } else if (denied) {
+            publication =
+                    shard.admission.admitDenied(wire.source(), session, this, message, token, packetId, delaySeconds);
+        } else {
+            publication = shard.admission.admit(wire.source(), session, this, message, token, packetId, delaySeconds);
+        }
         if (resendable) {
             publication.startedMicros = shard.clock.monotonicMicros();
             if (resends != null && resends.endsAt(token)) {
@@ -190,8 +226,13 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
         Runnable resume = publication.suspend();
         publication.wait = PublishWait.QOS_2_NUMBER;
         boolean replaced = resends != null && resends.contains(publication.message.topic());
+        boolean denied = Violation.DENIED.equals(publication.violation);
         Command receive = new Command.ReceiveQos2(
-                session.clientId(), session.epoch(), publication.packetId, publication.violation != null);
+                session.clientId(),
+                session.epoch(),
+                publication.packetId,
+                publication.violation != null && !denied,
+                denied);
         session.lane().submit(receive, true, result -> {
             if (result instanceof Result.Qos2Received known && known.number() == Result.PendingPubrel.IMPORTED) {
                 publication.dropAsDuplicate(); // [MQTT-4.3.3-10]
@@ -201,7 +242,9 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
                         session.clientId(), session.incarnation(), number.number(), number.floor()); // [MQTT-4.3.3-10]
                 publication.resent = number.repeated();
                 publication.retainsAgain = replaced && number.repeated();
-                if (number.invalid() && publication.violation == null) {
+                if (number.denied() && (publication.violation == null || responses.keeps(publication))) {
+                    publication.violation = Violation.DENIED; // [exactly once] only that queue knows the first attempt
+                } else if (number.invalid() && publication.violation == null) {
                     // [exactly once] It may be a dead letter already. A valid first attempt clears no violation,
                     // because
                     // the client can reuse the Packet Identifier for another message.
@@ -523,7 +566,7 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
         }
     }
 
-    /** Keeps an invalid message that will be acknowledged. If it does not fit, its publisher has to resend it. */
+    /** Keeps an invalid or denied message that will be acknowledged. */
     private void storeDeadLetter(Publication publication, Violation violation) {
         DeduplicationId origin = publication.origin;
         if (publication.refused != null && responses.keeps(publication)) {
@@ -533,30 +576,22 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
         if (!responses.keeps(publication) || (origin == null && publication.packetId != 0)) {
             return; // the format version may have risen since its admission
         }
-        int partition = shard.lanes.partitionOfClient(MessageLetter.INVALID_QUEUE);
+        boolean denied = violation.equals(Violation.DENIED);
+        DeclarationCommand.AppendDeadLetter append =
+                denied ? deniedLetter(publication) : invalidLetter(publication, violation);
+        int partition = shard.lanes.partitionOfClient(append.queue());
         if (origin != null) {
             watermarks().invalid(origin.number(), shard.lanes.partitionOfClient(session.clientId()), partition);
         }
-        SinkInput input = sinkInput(publication);
-        MessageLetter letter = new MessageLetter(
-                violation.detail(),
-                input.message(),
-                input.clientId(),
-                input.identity(),
-                input.peerAddress(),
-                input.sparkplugMetrics());
-        Command append = new DeclarationCommand.AppendDeadLetter(
-                MessageLetter.INVALID_QUEUE,
-                letter.encode(QoS.AT_LEAST_ONCE, Message.NEVER),
-                origin == null ? null : origin.derive(Derivation.STORED_AS_INVALID),
-                shard.admission.deadLetterLimit(publication));
         publication.addStep();
         // After a rejection, later messages would be delivered without an acknowledgement, and again with each resend.
         Runnable decided = holdBack(PublishWait.CONFIRMATION);
         Lane lane = shard.lanes.lane(partition);
         lane.submit(append, true, result -> {
-            publication.violation = result instanceof Result.Done ? Violation.STORED : DEAD_LETTERS_FULL;
-            if (!(result instanceof Result.Done)) {
+            Violation outcome = result instanceof Result.Done ? Violation.STORED : DEAD_LETTERS_FULL;
+            outcome = denied ? settleDenial(publication, result) : outcome;
+            publication.violation = outcome;
+            if (!outcome.isSettled()) {
                 rejectSuccessors(publication, null);
             }
             publication.confirmed(null); // [durable before ack]
@@ -566,6 +601,59 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
         if (congested != null) {
             connection.pause(congested);
         }
+    }
+
+    private DeclarationCommand.AppendDeadLetter invalidLetter(Publication invalid, Violation violation) {
+        SinkInput input = sinkInput(invalid);
+        MessageLetter letter = new MessageLetter(
+                violation.detail(),
+                input.message(),
+                input.clientId(),
+                input.identity(),
+                input.peerAddress(),
+                input.sparkplugMetrics());
+        DeduplicationId origin = invalid.origin;
+        return new DeclarationCommand.AppendDeadLetter(
+                MessageLetter.INVALID_QUEUE,
+                letter.encode(QoS.AT_LEAST_ONCE, Message.NEVER),
+                origin == null ? null : origin.derive(Derivation.STORED_AS_INVALID),
+                shard.admission.deadLetterLimit(invalid));
+    }
+
+    private DeclarationCommand.AppendDeadLetter deniedLetter(Publication denied) {
+        SinkInput input = sinkInput(denied);
+        Message message = input.message();
+        if (denied.isDelayed()) { // a replay does not publish it before its time
+            message = new DelayedMessage("", "", "", message)
+                    .publishedAt(message.publishedAtMillis() + 1_000L * denied.delaySeconds)
+                    .message();
+        }
+        String reason =
+                Violation.DENIED.detail() + (denied.resent ? "; an earlier transmission may have been delivered" : "");
+        return shard.admission.deniedLetter(
+                denied,
+                new MessageLetter(
+                        reason,
+                        message,
+                        input.clientId(),
+                        input.identity(),
+                        input.peerAddress(),
+                        SparkplugMetrics.NONE,
+                        session.credential().subject()));
+    }
+
+    /**
+     * Drops a denied message beyond its user's share. Its client would resend it first after each reconnect, and so never
+     * publish anything else [MQTT311-3.3.5-2].
+     */
+    private Violation settleDenial(Publication denied, Result stored) {
+        if (stored instanceof Result.QuotaExceeded exceeded) {
+            if (exceeded.quotaReason() != QuotaReason.QUEUE) {
+                return NO_MEMORY_FOR_LETTER;
+            }
+            session.drops().report(Cause.DENIED_LETTERS_FULL, wire.source(), session.clientId(), denied.message);
+        }
+        return Violation.DENIAL_SETTLED;
     }
 
     private DeduplicationWatermarks watermarks() {

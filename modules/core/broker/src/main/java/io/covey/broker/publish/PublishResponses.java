@@ -119,7 +119,7 @@ final class PublishResponses {
         if (rejected
                 && publication.packetId != 0
                 && (reachesSender(rejection) || isUnsent(publication))
-                && !Violation.STORED.equals(publication.violation)) {
+                && (publication.violation == null || !publication.violation.isSettled())) {
             // [exactly once] After a rejection the client may reuse the Packet Identifier, so the bucket releases it
             // first. A client that is not notified resends this message, and the bucket must then assign the same
             // number, so that buckets that already have the message drop it. An invalid message has a number if an
@@ -224,7 +224,7 @@ final class PublishResponses {
         session.drops().report(cause, wire.source(), session.clientId(), publication.message);
     }
 
-    /** Returns whether an invalid message becomes a dead letter, because its sender cannot learn of the rejection. */
+    /** Returns whether an invalid or denied message becomes a dead letter, because its sender cannot learn of the rejection. */
     boolean keeps(Publication publication) {
         Violation violation = publication.violation;
         return violation != null
@@ -235,7 +235,7 @@ final class PublishResponses {
     }
 
     private void reject(Publication publication, Violation violation) {
-        if (violation.equals(Violation.STORED)) {
+        if (violation.isSettled()) {
             connection.published(publication.token, ReasonCode.SUCCESS);
             return;
         }

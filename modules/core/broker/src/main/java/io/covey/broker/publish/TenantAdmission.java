@@ -118,6 +118,18 @@ public final class TenantAdmission {
         }
     }
 
+    /** Returns the quota of queued bytes of a client's tenant, or {@link Long#MAX_VALUE} if there is none. */
+    long queuedBytesMax(String clientId) {
+        LocalTenant tenant = tenants.of(clientId);
+        return tenant == null ? Long.MAX_VALUE : tenant.queuedBytesMax();
+    }
+
+    /** Returns whether a topic belongs to a deleted tenant. */
+    boolean isDeleted(String topic) {
+        LocalTenant tenant = tenants.of(topic);
+        return tenant != null && tenant.isDeleted();
+    }
+
     /** Rejects, defers or discards a message that the broker publishes by itself, if its tenant requires that. */
     void admit(Publication publication) {
         LocalTenant tenant = tenants.of(publication.message.topic());

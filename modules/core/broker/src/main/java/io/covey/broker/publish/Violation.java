@@ -14,6 +14,12 @@ public record Violation(ReasonCode reason, String detail, boolean disconnectsV3,
     /** Replaces the violation of a message whose dead letter is stored. */
     static final Violation STORED = new Violation(ReasonCode.PAYLOAD_FORMAT_INVALID, "it is a dead letter", false);
 
+    /** The ACL denies the message, which becomes a dead letter of its user. */
+    static final Violation DENIED = new Violation(ReasonCode.NOT_AUTHORIZED, "the ACL denies the topic", false, true);
+
+    /** Replaces {@link #DENIED} once the dead letter is stored, or the message is reported as dropped. */
+    static final Violation DENIAL_SETTLED = new Violation(ReasonCode.NOT_AUTHORIZED, "the denial is recorded", false);
+
     public Violation(ReasonCode reason, String detail, boolean disconnectsV3) {
         this(reason, detail, disconnectsV3, false);
     }
@@ -25,6 +31,11 @@ public record Violation(ReasonCode reason, String detail, boolean disconnectsV3,
     /** Reports a fault of the broker with 0x97, which bridges retry without a limit, unlike 0x80 and 0x83. */
     public static Violation retryable(String detail) {
         return new Violation(ReasonCode.QUOTA_EXCEEDED, detail);
+    }
+
+    /** Returns whether the publisher gets a positive acknowledgement, with nothing left to report. */
+    boolean isSettled() {
+        return equals(STORED) || equals(DENIAL_SETTLED);
     }
 
     /** Returns whether the message may be valid, so that its publisher must keep it. */

@@ -26,6 +26,11 @@ public interface SessionHandle extends Subscriber, ObservedClient {
     /** Returns what the client has authenticated with. */
     Credential credential();
 
+    /** Returns the credential with which the client has opened its session, and which authorizes its will. */
+    default Credential firstCredential() {
+        return credential();
+    }
+
     boolean isOpen();
 
     /** Returns whether the connection has closed but still has publishes in flight. */

@@ -75,6 +75,7 @@ public final class SessionOpener {
     private ReasonCode authenticationResult = ReasonCode.CONTINUE_AUTHENTICATION;
 
     private Credential credential = Credential.IRREVOCABLE;
+    private Credential firstCredential = Credential.IRREVOCABLE;
     private Permissions permissions = Permissions.ALL;
 
     /** Whether the credential is being renewed, or needs that as soon as the session is open. */
@@ -162,6 +163,10 @@ public final class SessionOpener {
 
     Identity identity() {
         return identity;
+    }
+
+    Credential firstCredential() {
+        return firstCredential;
     }
 
     Credential credential() {
@@ -370,6 +375,7 @@ public final class SessionOpener {
 
     private void open(OpenRequest request) {
         client.beginOpening();
+        firstCredential = credential;
         if (!authentication().mayContinue()) {
             authentication = null;
         }

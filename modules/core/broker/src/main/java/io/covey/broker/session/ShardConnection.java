@@ -221,6 +221,11 @@ public final class ShardConnection
     }
 
     @Override
+    public Credential firstCredential() {
+        return opening().firstCredential();
+    }
+
+    @Override
     public Credential credential() {
         return opening.credential();
     }

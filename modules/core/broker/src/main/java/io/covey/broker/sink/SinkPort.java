@@ -8,6 +8,7 @@ import io.covey.broker.publish.InternalPublisher;
 import io.covey.broker.publish.Publication;
 import io.covey.broker.publish.SinkInput;
 import io.covey.broker.runtime.ShardStatus;
+import io.covey.broker.spi.DueMessageAuthorizer;
 import io.covey.broker.spi.MessageSource;
 import io.covey.broker.tenant.Remainder;
 import io.covey.bucket.command.Command;
@@ -15,6 +16,7 @@ import io.covey.bucket.command.DeclarationCommand;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.deadletter.MessageLetter;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.numbering.Issuer;
 import io.covey.control.EventLoop;
@@ -152,6 +154,21 @@ public final class SinkPort {
                         .toList(),
                 origin,
                 confirmed);
+    }
+
+    /** Authorizes the replay of a denied message as its publisher, with the current rules. */
+    public void authorize(MessageLetter letter, Consumer<DueMessageAuthorizer.Decision> decided) {
+        admission
+                .authorizer()
+                .authorizeReplay(
+                        letter.clientId(),
+                        letter.subject(),
+                        letter.message(),
+                        decision -> loop.submit(() -> {
+                            if (status.mayServe()) {
+                                decided.accept(decision);
+                            }
+                        }));
     }
 
     /** Appends a letter to a dead-letter queue. */

@@ -2,19 +2,47 @@ package io.covey.broker.spi;
 
 import io.covey.protocol.Message;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
- * Checks a will or a delayed message against the current ACL when it is due. Called on the event loops of all shards;
- * must not block.
+ * Checks a will or a delayed message against the current ACL when it is due, and a denied message when it is replayed.
+ * Called on the event loops of all shards; must not block.
  */
 @FunctionalInterface
 public interface DueMessageAuthorizer {
+    /** The result of {@link #authorizeReplay}. */
+    enum Decision {
+        ALLOWED,
+        DENIED,
+        /** The user or its rules could not be loaded. */
+        UNAVAILABLE
+    }
+
     /**
      * Returns whether the message may be published.
      *
      * @param subject the {@code Credential.subject} of the client, possibly from another node; not empty
      */
     boolean mayPublish(String clientId, String subject, Message message);
+
+    /** Returns whether an operator has deleted the client's user. Needs what {@link #prepare} loads. */
+    default boolean isDeleted(String clientId, String subject) {
+        return false;
+    }
+
+    /** Returns the verified user of a client, without a tenant's prefix, or the empty string. */
+    default String userOf(String subject) {
+        return "";
+    }
+
+    /**
+     * Decides about a message that was denied before. Unlike {@link #mayPublish}, it relies on no earlier decision.
+     *
+     * @param decided is called once, on any thread
+     */
+    default void authorizeReplay(String clientId, String subject, Message message, Consumer<Decision> decided) {
+        decided.accept(mayPublish(clientId, subject, message) ? Decision.ALLOWED : Decision.DENIED);
+    }
 
     /**
      * Starts loading what {@link #mayPublish} needs, and returns a test of whether it is loaded. The caller polls that

@@ -75,6 +75,12 @@ public final class LocalTenant {
         bufferedBytes += added;
     }
 
+    /** Returns the quota of queued bytes, or {@link Long#MAX_VALUE} if there is none. */
+    public long queuedBytesMax() {
+        long bytesMax = quota.of(TenantResource.QUEUED_BYTES);
+        return bytesMax == 0 ? Long.MAX_VALUE : bytesMax;
+    }
+
     /** Returns the limit of one client's transient queue, so that a hung client cannot use up the tenant's quota. */
     public long transientQueueBytesMax() {
         long bytesMax = quota.of(TenantResource.QUEUED_BYTES);

@@ -2,6 +2,7 @@ package io.covey.broker.will;
 
 import io.covey.broker.lane.Lanes;
 import io.covey.broker.publish.Admission;
+import io.covey.broker.publish.DueDenials;
 import io.covey.broker.publish.InternalPublisher;
 import io.covey.broker.publish.Publication;
 import io.covey.broker.publish.RejectionPolicy;
@@ -54,6 +55,7 @@ public final class WillQueues implements PendingWills {
     private final ConnectionRegistry<?> registry;
     private final WillPublisher wills;
     private final PendingAuthorizations unauthorized;
+    private final DueDenials denials;
     private final Map<String, ClientQueue> queues = new HashMap<>();
 
     /**
@@ -77,6 +79,7 @@ public final class WillQueues implements PendingWills {
         this.lanes = lanes;
         this.registry = registry;
         this.wills = wills;
+        this.denials = new DueDenials(context.loop(), admission, lanes);
         this.unauthorized = new PendingAuthorizations(context.loop(), context.status());
     }
 
@@ -169,8 +172,8 @@ public final class WillQueues implements PendingWills {
                 add(publication);
                 resume();
             } else {
+                denials.settle(publication, will.effect.message(), subjectOf(will.effect), will.delivered);
                 due.remove(will.origin.number());
-                context.loop().atEndOfTurn(will.delivered);
                 closeIfEmpty();
             }
         }

@@ -6,9 +6,9 @@ import io.covey.broker.TestClient;
 import io.covey.broker.TestCluster;
 import io.covey.broker.spi.DueMessageAuthorizer;
 import io.covey.broker.spi.NodeSettings;
+import io.covey.bucket.command.DeclarationCommand;
 import io.covey.bucket.command.DelayedCommand;
 import io.covey.bucket.command.EventCommand;
-import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.connection.settings.DelayedSettings;
 import io.covey.connection.settings.SessionSettings;
@@ -69,7 +69,7 @@ class DelayedAuthorizationTest implements Credential, DueMessageAuthorizer {
     }
 
     @Test // [one outcome]
-    void aMessageThatIsDeniedWhenDueIsDroppedWithOneReceipt() {
+    void aMessageThatIsDeniedWhenDueIsKeptWithOneReceipt() {
         TestCluster.TestNode node = start();
         TestClient device = subscriber(node, "device", "+");
 
@@ -79,7 +79,9 @@ class DelayedAuthorizationTest implements Credential, DueMessageAuthorizer {
         passSeconds(10);
 
         assertThat(device.payloads()).containsExactly("on");
-        assertThat(node.events.dropped).containsEntry(DropReason.NOT_AUTHORIZED, 1);
+        assertThat(node.events.dropped).isEmpty();
+        assertThat(cluster.buckets.commands(DeclarationCommand.AppendDeadLetter.class))
+                .hasSize(1);
         assertThat(cluster.buckets.commands(EventCommand.ReportOutcome.class))
                 .extracting(report -> report.outcome().reason())
                 .containsExactly("not_authorized");

@@ -21,8 +21,8 @@ import io.covey.broker.spi.SinkTracer;
 import io.covey.broker.spi.Tracer;
 import io.covey.broker.spi.TracerTest;
 import io.covey.bucket.command.Command;
+import io.covey.bucket.command.DeclarationCommand;
 import io.covey.bucket.command.DeduplicationId;
-import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.settings.DelayedSettings;
 import io.covey.connection.settings.SessionSettings;
@@ -43,7 +43,6 @@ import io.covey.protocol.topic.EventKind;
 import io.covey.protocol.topic.SparkplugTopics;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -180,12 +179,14 @@ class AdmissionTest {
     }
 
     @Test
-    void aDeniedWillIsDroppedAndDoesNotHoldUpItsClient() {
+    void aDeniedWillIsKeptAndDoesNotHoldUpItsClient() {
         node.node.authorizeDueMessages((clientId, subject, will) -> !subject.equals("subject"));
         send(WILL, message(WILL, Rule.METRICS));
         assertThat(routed).isEmpty();
         assertThat(isRetained("t")).isFalse();
-        assertThat(node.events.dropped).isEqualTo(Map.of(DropReason.NOT_AUTHORIZED, 1));
+        assertThat(node.events.dropped).isEmpty();
+        assertThat(cluster.buckets.commands(DeclarationCommand.AppendDeadLetter.class))
+                .hasSize(1);
 
         send(CLIENT, message(CLIENT, Rule.METRICS));
         assertThat(routed).hasSize(1);

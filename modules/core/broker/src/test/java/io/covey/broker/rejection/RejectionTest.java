@@ -55,13 +55,15 @@ class RejectionTest {
         /** The broker keeps them until the obstacle is gone, and the order holds. */
         WAITS,
 
+        /** They become dead letters. */
+        KEPT,
         /** They are lost, and the publisher is not notified. */
         DROPPED,
         /** The subscriber gets them, but the retained store or a sink does not. */
         NOT_STORED;
 
         boolean isFinal() {
-            return this == REJECTED || this == DROPPED;
+            return this == REJECTED || this == DROPPED || this == KEPT;
         }
     }
 

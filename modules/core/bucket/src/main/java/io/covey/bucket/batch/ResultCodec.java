@@ -683,13 +683,13 @@ public final class ResultCodec {
     private static ByteWriter writeQos2Received(ByteWriter out, Result.Qos2Received received) {
         return out.varLong(received.number())
                 .varLong(received.floor())
-                .u8((received.repeated() ? 1 : 0) | (received.invalid() ? 2 : 0));
+                .u8((received.repeated() ? 1 : 0) | (received.invalid() ? 2 : 0) | (received.denied() ? 4 : 0));
     }
 
     private static Result readQos2Received(ByteReader in) {
         long number = in.varLong();
         long floor = in.varLong();
         int flags = in.u8();
-        return new Result.Qos2Received(number, floor, (flags & 1) != 0, (flags & 2) != 0);
+        return new Result.Qos2Received(number, floor, (flags & 1) != 0, (flags & 2) != 0, (flags & 4) != 0);
     }
 }

@@ -1042,9 +1042,15 @@ public sealed interface Command {
      * PUBLISH gets the same number.
      *
      * @param invalid whether the message becomes a dead letter, unless an earlier attempt was valid
+     * @param denied whether it becomes a dead letter of its user instead, because the ACL denies it
      */
-    record ReceiveQos2(String clientId, long epoch, int packetId, boolean invalid) implements Command {
+    record ReceiveQos2(String clientId, long epoch, int packetId, boolean invalid, boolean denied) implements Command {
         private static final int INVALID = 1 << 16;
+        private static final int DENIED = 1 << 17;
+
+        public ReceiveQos2(String clientId, long epoch, int packetId, boolean invalid) {
+            this(clientId, epoch, packetId, invalid, false);
+        }
 
         public ReceiveQos2(String clientId, long epoch, int packetId) {
             this(clientId, epoch, packetId, false);
@@ -1052,6 +1058,9 @@ public sealed interface Command {
 
         @Override
         public int formatMin() {
+            if (denied) {
+                return FormatVersion.DENIED_LETTERS;
+            }
             return invalid ? FormatVersion.DEAD_LETTERS : Command.super.formatMin();
         }
 
@@ -1066,14 +1075,15 @@ public sealed interface Command {
 
         @Override
         public void write(ByteWriter out) {
-            out.string(clientId).varLong(epoch).varInt(invalid ? packetId | INVALID : packetId);
+            out.string(clientId).varLong(epoch).varInt(packetId | (invalid ? INVALID : 0) | (denied ? DENIED : 0));
         }
 
         static ReceiveQos2 read(ByteReader in) {
             String clientId = in.string();
             long epoch = in.varLong();
             int flagged = in.varInt();
-            return new ReceiveQos2(clientId, epoch, flagged & ~INVALID, (flagged & INVALID) != 0);
+            return new ReceiveQos2(
+                    clientId, epoch, flagged & ~(INVALID | DENIED), (flagged & INVALID) != 0, (flagged & DENIED) != 0);
         }
     }
 

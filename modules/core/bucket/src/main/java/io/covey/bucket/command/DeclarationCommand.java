@@ -1,5 +1,6 @@
 package io.covey.bucket.command;
 
+import io.covey.bucket.deadletter.DeniedQueue;
 import io.covey.bucket.loan.GroupDeadLetter;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
@@ -233,7 +234,8 @@ public sealed interface DeclarationCommand extends Command.SharedBase {
      * Result.QuotaExceeded}, or {@link Result.Fenced} if the queue of a bridge does not exist.
      *
      * @param origin for a bridge, see {@link DeduplicationId#ofQueuedMessage}
-     * @param bytesMax the size from which the queue rejects letters
+     * @param bytesMax the size from which the queue rejects letters. A {@link DeniedQueue} never exceeds it, and with
+     *     {@link Long#MAX_VALUE} it takes the letter regardless of any quota
      */
     record AppendDeadLetter(
             String queue, Message letter, @Nullable DeduplicationId origin, long bytesMax)
@@ -250,7 +252,7 @@ public sealed interface DeclarationCommand extends Command.SharedBase {
 
         @Override
         public int formatMin() {
-            return FormatVersion.DEAD_LETTERS;
+            return DeniedQueue.userOf(queue) == null ? FormatVersion.DEAD_LETTERS : FormatVersion.DENIED_LETTERS;
         }
 
         @Override

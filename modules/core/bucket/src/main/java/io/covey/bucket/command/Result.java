@@ -488,9 +488,14 @@ public sealed interface Result {
      * The result of {@link Command.ReceiveQos2}: the publish's deduplication number, and the session's lowest number that
      * awaits PUBREL.
      *
-     * @param invalid whether the first attempt was a dead letter
+     * @param invalid whether the first attempt was a dead letter of a validation
+     * @param denied whether the first attempt was a dead letter of the ACL
      */
-    record Qos2Received(long number, long floor, boolean repeated, boolean invalid) implements Result {
+    record Qos2Received(long number, long floor, boolean repeated, boolean invalid, boolean denied) implements Result {
+        public Qos2Received(long number, long floor, boolean repeated, boolean invalid) {
+            this(number, floor, repeated, invalid, false);
+        }
+
         public Qos2Received(long number, long floor, boolean repeated) {
             this(number, floor, repeated, false);
         }

@@ -2,7 +2,7 @@ package io.covey.bucket.deadletter;
 
 /** Decides the limits of the dead letters that shards store. A queue rejects letters from that size. Thread-safe. */
 public interface DeadLetterBudget {
-    /** Applies to a node that nothing measures. It keeps invalid messages, and no backlogs. */
+    /** Applies to a node that nothing measures. It keeps invalid and denied messages, and no backlogs. */
     DeadLetterBudget UNMEASURED = new DeadLetterBudget() {};
 
     /**
@@ -11,6 +11,16 @@ public interface DeadLetterBudget {
      * @param publisher the message's tenant, or its client id if it has none
      */
     default long limitForInvalid(String publisher, long bytes) {
+        return Long.MAX_VALUE;
+    }
+
+    /**
+     * Returns the current share of one user for its denied publishes.
+     *
+     * @param tenant the user's tenant, or the empty string
+     * @param quotaBytes that tenant's quota of queued bytes, or {@link Long#MAX_VALUE}
+     */
+    default long limitForDenied(String tenant, long quotaBytes) {
         return Long.MAX_VALUE;
     }
 

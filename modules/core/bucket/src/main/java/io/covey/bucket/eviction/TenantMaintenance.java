@@ -6,6 +6,7 @@ import io.covey.bucket.chunk.QueueRead;
 import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.deadletter.DeniedQueue;
 import io.covey.bucket.delayed.DelayedStore;
 import io.covey.bucket.group.GroupBacklog;
 import io.covey.bucket.group.GroupTable;
@@ -272,6 +273,7 @@ public final class TenantMaintenance {
         String group = session.isSinkQueue() ? GroupDeclaration.groupOfDeadLetters(session.clientId()) : null;
         return group == null
                 ? tenant.owns(session.clientId())
+                        || DeniedQueue.isOf(tenant, session.clientId())
                         || SharedBacklog.tenantOfDeferred(session.clientId()).equals(tenant.tenant())
                 : Namespace.tenantOf(group).equals(tenant.tenant());
     }

@@ -121,7 +121,11 @@ public record DropReport(String receiver, Cause cause, long limit, String topic,
         /** A topic that the broker has derived from another name is too long. */
         TOPIC_TOO_LONG(DropReason.TOO_LARGE),
         /** The message has failed admission or a validation. */
-        INVALID(DropReason.INVALID);
+        INVALID(DropReason.INVALID),
+        /** The ACL denies an MQTT 3 message, and its user's dead letters have reached their share. */
+        DENIED_LETTERS_FULL(DropReason.NOT_AUTHORIZED),
+        /** The user of a will or a delayed message that is due has been deleted. */
+        USER_DELETED(DropReason.DELETED);
 
         private final @Nullable DropReason label;
 

@@ -103,6 +103,9 @@ public final class FormatVersion {
     /** A client id can stay with its user while it has no session. */
     public static final int RESERVED_CLIENT_IDS = 16;
 
+    /** A message that the ACL denies can be a dead letter of its user. */
+    public static final int DENIED_LETTERS = 16;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 16;
 

@@ -15,6 +15,9 @@ public enum Derivation {
     QUEUED_AS_DEFERRED("d+", ""),
     /** The first attempt of a QoS 2 publish was invalid, so its retries are dead letters too. */
     CHOSEN_INVALID("v=", ""),
+    /** The ACL denied the first attempt of a QoS 2 publish, so its retries are dead letters of its user too. */
+    CHOSEN_DENIED("v~", ""),
+    /** The publish is a dead letter, because it is invalid or denied. */
     STORED_AS_INVALID("v+", ""),
     /** The bucket has rejected the publish or transfer, and must reject its retries. */
     REJECTION("", "!"),
@@ -26,8 +29,8 @@ public enum Derivation {
     public static final List<Derivation> DEFERRALS =
             List.of(CHOSEN_DIRECT, CHOSEN_DEFERRED, REJECTED_FOR_DEFERRAL, QUEUED_AS_DEFERRED);
 
-    /** What buckets record about an invalid publish. */
-    public static final List<Derivation> INVALID = List.of(CHOSEN_INVALID, STORED_AS_INVALID);
+    /** What buckets record about an invalid or denied publish. */
+    public static final List<Derivation> INVALID = List.of(CHOSEN_INVALID, CHOSEN_DENIED, STORED_AS_INVALID);
 
     private static final String FORMER_COUNT = "m";
 
@@ -55,8 +58,11 @@ public enum Derivation {
 
     /** Returns the index after the prefix of {@link #SINK} or one of {@link #INVALID}, or 0 if the source has none. */
     public static int skipQueuePrefix(String source) {
-        return Math.max(
-                SINK.skip(source, 0), Math.max(CHOSEN_INVALID.skip(source, 0), STORED_AS_INVALID.skip(source, 0)));
+        int index = SINK.skip(source, 0);
+        for (int i = 0; index == 0 && i < INVALID.size(); i++) {
+            index = INVALID.get(i).skip(source, 0);
+        }
+        return index;
     }
 
     /** Returns a shard's key for one group. It is neither stored nor sent. No filter contains U+0000 [MQTT-4.7.3-2]. */

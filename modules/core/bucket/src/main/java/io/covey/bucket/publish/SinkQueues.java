@@ -6,6 +6,7 @@ import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.deadletter.DeniedQueue;
 import io.covey.bucket.deduplication.DeduplicationTable;
 import io.covey.bucket.loan.GroupDeadLetter;
 import io.covey.bucket.memory.MemoryAccount;
@@ -29,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -186,27 +188,39 @@ public final class SinkQueues {
         if (effect.bytesMax() == 0 || sessions.find(effect.queue()) != null) {
             return effect.bytesMax() > 0;
         }
-        String tenant = Namespace.tenantOf(effect.from().name());
+        return admitsQueue(
+                effect.from().name(),
+                id -> GroupDeclaration.isBacklogQueue(id) ? GroupDeclaration.groupOfDeadLetters(id) : null,
+                nowMillis);
+    }
+
+    /**
+     * Returns whether the bucket creates another queue of one kind, and deletes the empty ones.
+     *
+     * @param ownerOf returns the group or user of a queue of that kind, and null for other sessions
+     */
+    private boolean admitsQueue(String owner, Function<String, @Nullable String> ownerOf, long nowMillis) {
+        String tenant = Namespace.tenantOf(owner);
         int queues = 0;
         int ofTenant = 0;
         for (SessionState session : List.copyOf(sessions.reserved())) {
-            if (GroupDeclaration.isBacklogQueue(session.clientId()) && isInUse(session.clientId())) {
+            String other = ownerOf.apply(session.clientId());
+            if (other != null && isInUse(session.clientId())) {
                 queues++;
-                String filter = GroupDeclaration.groupOfDeadLetters(session.clientId());
-                ofTenant += filter != null && Namespace.tenantOf(filter).equals(tenant) ? 1 : 0;
-            } else if (GroupDeclaration.isBacklogQueue(session.clientId())) {
+                ofTenant += Namespace.tenantOf(other).equals(tenant) ? 1 : 0;
+            } else if (other != null) {
                 sessions.deleteOffline(session, nowMillis);
             }
         }
         return admitsBacklogQueue(ofTenant, queues);
     }
 
-    /** Returns whether a partition with this many queues of backlogs creates another one for a tenant. */
+    /** Returns whether a partition with this many queues of backlogs, or of denied messages, creates another one for a tenant. */
     public static boolean admitsBacklogQueue(int ofTenant, int all) {
         return ofTenant < TENANT_BACKLOG_QUEUES_MAX && all < BACKLOG_QUEUES_MAX;
     }
 
-    /** Stores a letter of a bridge or a validation, with the current time. */
+    /** Stores a letter of a bridge, a validation or the ACL, with the current time. */
     public Result appendDeadLetter(DeclarationCommand.AppendDeadLetter append, long owner, long nowMillis) {
         boolean ofBridge = SessionKind.of(append.queue()) != SessionKind.SINK_QUEUE;
         DeduplicationId origin = append.origin();
@@ -215,6 +229,12 @@ public final class SinkQueues {
         }
         if (origin != null && origins.isDuplicate(origin)) { // [exactly once]
             return EmptyResults.DONE;
+        }
+        String user = DeniedQueue.userOf(append.queue());
+        QuotaReason denial = user == null ? null : checkShare(append, user, nowMillis);
+        if (denial != null) {
+            memoryAccount.countRejected();
+            return new Result.QuotaExceeded(denial);
         }
         SessionState session =
                 ofBridge ? sessions.find(append.queue()) : sessions.sinkQueue(append.queue(), owner, nowMillis);
@@ -225,7 +245,7 @@ public final class SinkQueues {
         QuotaReason quotaReason = durable.queue().bytes() >= append.bytesMax()
                 ? QuotaReason.QUEUE
                 : memoryAccount.checkMessageQuota(append.sizeBytes());
-        if (quotaReason != null) {
+        if (quotaReason != null && user == null) {
             memoryAccount.countRejected();
             return new Result.QuotaExceeded(quotaReason);
         }
@@ -244,6 +264,20 @@ public final class SinkQueues {
         durable.queue().add(new QueuedMessage(held, letter.qos(), false, NO_IDS), 0);
         sessions.reschedule(durable.session());
         return EmptyResults.DONE;
+    }
+
+    /** Returns the quota that rejects a user's denied message, or null. A message that only moves has no limit. */
+    private @Nullable QuotaReason checkShare(DeclarationCommand.AppendDeadLetter append, String user, long nowMillis) {
+        if (append.bytesMax() == Long.MAX_VALUE) {
+            return null;
+        }
+        SessionState session = sessions.find(append.queue());
+        DurableState durable = session == null ? null : session.durable();
+        boolean fits = (durable == null ? 0 : durable.queue().bytes())
+                                + append.letter().sizeBytes()
+                        <= append.bytesMax()
+                && (durable != null || admitsQueue(user, DeniedQueue::userOf, nowMillis));
+        return fits ? memoryAccount.checkMessageQuota(append.sizeBytes()) : QuotaReason.QUEUE;
     }
 
     public void raiseFloor(Command.AdvanceWatermark advance, long nowMillis) {

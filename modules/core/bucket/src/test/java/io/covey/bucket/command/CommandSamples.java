@@ -156,6 +156,7 @@ final class CommandSamples extends Samples<Command> {
         add(new Command.Fetch("c", 301, 302));
         add(new Command.Withhold("c", 301, 304, new long[] {302, 303}, 305, 306, true, 307));
         add(new Command.ReceiveQos2("c", 301, 302));
+        add("denied", new Command.ReceiveQos2("c", 301, 302, false, true));
         add(new Command.ReleaseQos2("c", 301, 302));
         add(new Command.AdvanceWatermark("c:p", 301, 302));
         add(new Command.StoreRetained(message, ORIGIN));

@@ -36,17 +36,18 @@ class DeduplicationIdTest {
             entry(Issuer.DEFERRAL_FENCE, "d#7"),
             entry(Issuer.NONE, "7"));
 
-    private static final Map<Derivation, String> DERIVED = Map.of(
-            Derivation.SINK, "so:7",
-            Derivation.CHOSEN_DIRECT, "d=o:7",
-            Derivation.CHOSEN_DEFERRED, "d>o:7",
-            Derivation.REJECTED_FOR_DEFERRAL, "d-o:7",
-            Derivation.QUEUED_AS_DEFERRED, "d+o:7",
-            Derivation.CHOSEN_INVALID, "v=o:7",
-            Derivation.STORED_AS_INVALID, "v+o:7",
-            Derivation.REJECTION, "o:7!",
-            Derivation.LOSS, "o:7?",
-            Derivation.DEAD_LETTER, "o:7/dead-letters");
+    private static final Map<Derivation, String> DERIVED = Map.ofEntries(
+            Map.entry(Derivation.SINK, "so:7"),
+            Map.entry(Derivation.CHOSEN_DIRECT, "d=o:7"),
+            Map.entry(Derivation.CHOSEN_DEFERRED, "d>o:7"),
+            Map.entry(Derivation.REJECTED_FOR_DEFERRAL, "d-o:7"),
+            Map.entry(Derivation.QUEUED_AS_DEFERRED, "d+o:7"),
+            Map.entry(Derivation.CHOSEN_INVALID, "v=o:7"),
+            Map.entry(Derivation.CHOSEN_DENIED, "v~o:7"),
+            Map.entry(Derivation.STORED_AS_INVALID, "v+o:7"),
+            Map.entry(Derivation.REJECTION, "o:7!"),
+            Map.entry(Derivation.LOSS, "o:7?"),
+            Map.entry(Derivation.DEAD_LETTER, "o:7/dead-letters"));
 
     @Test
     void everyIssuerKeepsItsPrefix() {

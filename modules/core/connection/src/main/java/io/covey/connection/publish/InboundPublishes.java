@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only MQTT 5.0 can report a rejected publish. An MQTT 3 client is disconnected instead [MQTT311-4.8.0-2], so that
  * it keeps the message and resends it after reconnecting. If it is not authorized, the {@link DenialPolicy} may give it
- * a positive acknowledgement instead [MQTT311-3.3.5-2].
+ * a positive acknowledgement instead, by default once the message is a dead letter [MQTT311-3.3.5-2].
  */
 public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
     private static final int QOS_1 = 1;
@@ -164,7 +164,8 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
             topic = delayed.target(); // every check applies to the target
         }
         ReasonCode refusal = checks.rejection(packet, topic);
-        if (refusal != null) {
+        boolean denied = refusal == ReasonCode.NOT_AUTHORIZED && becomesDeadLetter(packet, topic);
+        if (refusal != null && !denied) {
             reject(packet, topic, refusal);
             return;
         }
@@ -173,10 +174,17 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
             return;
         }
         switch (packet.qos()) {
-            case AT_MOST_ONCE -> start(packet, topic, delaySeconds, nowMillis);
-            case AT_LEAST_ONCE -> atLeastOnce(packet, topic, delaySeconds, nowMillis);
-            case EXACTLY_ONCE -> exactlyOnce(packet, topic, delaySeconds, nowMillis);
+            case AT_MOST_ONCE -> start(packet, topic, delaySeconds, denied, nowMillis);
+            case AT_LEAST_ONCE -> atLeastOnce(packet, topic, delaySeconds, denied, nowMillis);
+            case EXACTLY_ONCE -> exactlyOnce(packet, topic, delaySeconds, denied, nowMillis);
         }
+    }
+
+    private boolean becomesDeadLetter(Publish packet, String topic) {
+        return !parameters.isV5()
+                && packet.qos() != QoS.AT_MOST_ONCE
+                && publishes.keepsDenied()
+                && checks.keepsDenied(topic);
     }
 
     /**
@@ -223,7 +231,7 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
         }
     }
 
-    private void atLeastOnce(Publish packet, String topic, int delaySeconds, long nowMillis) {
+    private void atLeastOnce(Publish packet, String topic, int delaySeconds, boolean denied, long nowMillis) {
         if (parameters.isV5()) {
             int packetId = packet.packetId();
             if (uses(packetId) || requests.uses(packetId)) { // [MQTT-2.2.1-3]
@@ -233,10 +241,10 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
             checkQuota();
             packetIds.put(packetId, QOS_1);
         }
-        start(packet, topic, delaySeconds, nowMillis); // [MQTT-4.3.2-5]
+        start(packet, topic, delaySeconds, denied, nowMillis); // [MQTT-4.3.2-5]
     }
 
-    private void exactlyOnce(Publish packet, String topic, int delaySeconds, long nowMillis) {
+    private void exactlyOnce(Publish packet, String topic, int delaySeconds, boolean denied, long nowMillis) {
         int packetId = packet.packetId();
         switch (packetIds.state(packetId)) {
             case PacketIdStates.FREE -> {
@@ -245,7 +253,7 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
                     return;
                 }
                 checkQuota();
-                receive(packet, topic, delaySeconds, nowMillis);
+                receive(packet, topic, delaySeconds, denied, nowMillis);
             }
             // A duplicate: it is acknowledged by the pending PUBREC, or by a new one [MQTT-4.3.3-10].
             case PUBLISHING, RELEASED_EARLY -> {}
@@ -258,15 +266,16 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
                             packet,
                             topic,
                             delaySeconds,
+                            denied,
                             nowMillis); // its PUBREL has already arrived, so this is a new message
                 }
             }
         }
     }
 
-    private void receive(Publish packet, String topic, int delaySeconds, long nowMillis) {
+    private void receive(Publish packet, String topic, int delaySeconds, boolean denied, long nowMillis) {
         packetIds.put(packet.packetId(), PUBLISHING);
-        start(packet, topic, delaySeconds, nowMillis);
+        start(packet, topic, delaySeconds, denied, nowMillis);
     }
 
     private void checkQuota() {
@@ -280,7 +289,7 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
         }
     }
 
-    private void start(Publish packet, String topic, int delaySeconds, long nowMillis) {
+    private void start(Publish packet, String topic, int delaySeconds, boolean denied, long nowMillis) {
         QoS qos = packet.qos();
         long token = pending.add(packet.packetId(), qos, packet.payload().length + topic.length());
         holdWhenFull();
@@ -291,7 +300,9 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
         if (packet.dup()) {
             publishes.resending(token, message);
         }
-        if (delaySeconds == NOT_DELAYED) {
+        if (denied) {
+            publishes.publishDenied(token, message, packetId, delaySeconds);
+        } else if (delaySeconds == NOT_DELAYED) {
             publishes.publish(token, message, packetId);
         } else {
             publishes.publishDelayed(token, message, packetId, delaySeconds);

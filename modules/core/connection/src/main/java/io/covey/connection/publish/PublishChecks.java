@@ -3,6 +3,7 @@ package io.covey.connection.publish;
 import io.covey.bucket.model.SelfTestClient;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.connection.settings.TextLength;
+import io.covey.connection.spi.DenialPolicy;
 import io.covey.connection.spi.IsolatedPermissions;
 import io.covey.connection.spi.Permissions;
 import io.covey.protocol.Message;
@@ -140,10 +141,28 @@ public final class PublishChecks {
         return switch (permissions.denialPolicy().publish()) {
                     // Mosquitto's bridges report their state at QoS 1, and few ACLs allow that.
                     case REJECT -> looksAccepted && !topic.equals(BridgeStateTopics.of(clientId));
+                    case DEAD_LETTER -> looksAccepted && isCorrectable(topic);
                     case DROP -> false;
                     case DISCONNECT -> true;
                 }
                 && rejection(topic, clientId, settings) == null;
+    }
+
+    /** Returns whether an unauthorized MQTT 3 publish to this topic becomes a dead letter. */
+    boolean keepsDenied(String topic) {
+        Namespace namespace = permissions.namespace();
+        return permissions.denialPolicy().publish() == DenialPolicy.Publish.DEAD_LETTER
+                && isCorrectable(topic)
+                // [tenant isolation] The letter would count for a tenant that the client has no access to.
+                && (!Namespace.isScoped(topic) || namespace.equals(Namespace.ALL))
+                && namespace.fits(topic, Properties.EMPTY);
+    }
+
+    /** Returns whether an operator could allow a denied topic, and would want its messages then. */
+    private boolean isCorrectable(String topic) {
+        return rejection(topic, clientId, settings) == null
+                && !topic.equals(BridgeStateTopics.of(clientId))
+                && !(Namespace.isScoped(topic) && permissions.namespace().isTenant());
     }
 
     /** Returns the reason for rejecting a Will, or null. */

@@ -1,6 +1,7 @@
 package io.covey.connection.spi;
 
 import io.covey.protocol.Message;
+import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,25 @@ public interface PublishHandler {
 
     /** Like {@link #publish}, but completes once the message is stored, and publishes it after the delay. */
     void publishDelayed(long token, Message message, int packetId, int delaySeconds);
+
+    /** Returns whether {@link #publishDenied} is available. */
+    default boolean keepsDenied() {
+        return false;
+    }
+
+    /**
+     * Like {@link #publish}, but keeps the message as a dead letter, because the ACL denies it.
+     *
+     * @param delaySeconds -1 unless the message is delayed
+     */
+    default void publishDenied(long token, Message message, int packetId, int delaySeconds) {
+        throw new UnsupportedOperationException("this handler keeps no denied messages");
+    }
+
+    /** Returns whether the broker denies the client's will too when it is due, and keeps it as a dead letter. */
+    default boolean keepsDeniedWill(String topic, QoS qos, boolean retain) {
+        return false;
+    }
 
     /**
      * Releases an incoming QoS 2 Packet Identifier of a persistent session. The result goes to

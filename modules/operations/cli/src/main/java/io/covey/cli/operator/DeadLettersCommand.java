@@ -21,8 +21,10 @@ import io.covey.cli.rest.ConfirmOptions.Outcome;
 import io.covey.cli.rest.ManagementClient;
 import io.covey.cli.terminal.Table;
 import io.covey.config.ConfigurationException;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -38,7 +40,14 @@ import picocli.CommandLine.Parameters;
             "Example: covey dead-letters sinks.archive --replay"
         })
 public final class DeadLettersCommand extends OperatorCommand {
-    @Parameters(arity = "0..1", paramLabel = "QUEUE", description = "a name from the list, such as sinks.archive")
+    private static final String DENIED = "denied.";
+    private static final String ALL_DENIED = DENIED + "*";
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "QUEUE",
+            description =
+                    "a name from the list, such as sinks.archive; with --replay, denied.* stands for the queues of all users")
     @Nullable
     String queue;
 
@@ -51,6 +60,9 @@ public final class DeadLettersCommand extends OperatorCommand {
         if (options.countActions() != (queue == null ? 0 : 1)) {
             throw new ConfigurationException(
                     "expected a QUEUE with at most one of --replay, --purge and --purge-tenant");
+        }
+        if (ALL_DENIED.equals(queue)) {
+            return replayAllDenied();
         }
         if (queue != null) {
             return options.run(this, DeadLettersApi.OF_QUEUES, queue);
@@ -66,6 +78,40 @@ public final class DeadLettersCommand extends OperatorCommand {
             System.err.println("covey: there are more queues; replay or purge these to see them");
         }
         return reportMissing(response.value().missing());
+    }
+
+    /** Replays the queue of each user once. A listing is bounded, so it lists again until it finds no further queue. */
+    private int replayAllDenied() throws InterruptedException {
+        if (!options.replay || options.limit != null) {
+            throw new ConfigurationException(
+                    ALL_DENIED + " accepts only --replay; `covey dead-letters` lists the queues");
+        }
+        Set<String> seen = new HashSet<>();
+        Replayed total = new Replayed(0, 0, 0, 0, 0);
+        DeadLetterQueueList listing;
+        int seenBefore;
+        do {
+            seenBefore = seen.size();
+            listing = client().send(DeadLettersApi.LIST).value();
+            for (DeadLetterQueueView each : listing.queues()) {
+                if (each.name().startsWith(DENIED) && seen.add(each.name())) {
+                    Replayed one = options.replayInSlices(client(), DeadLettersApi.OF_QUEUES, each.name());
+                    total = new Replayed(
+                            total.replayed() + one.replayed(),
+                            total.failed() + one.failed(),
+                            0,
+                            total.expired() + one.expired(),
+                            0);
+                }
+            }
+        } while (listing.truncated() && seen.size() > seenBefore);
+        System.out.println(json() ? ApiJson.format(total) : Options.summary(total));
+        if (listing.truncated()) {
+            System.err.println(
+                    "covey: further queues were not replayed; purge those that are still denied, and repeat the command");
+        }
+        int missing = reportMissing(listing.missing());
+        return total.failed() > 0 || listing.truncated() ? Options.FAILED_AGAIN : missing;
     }
 
     /** The actions on one queue, which the commands for sinks, sources, bridges and groups have too. */

@@ -119,7 +119,7 @@ public final class DeadLetterRoutes implements Routes {
             case SINKS -> sinks.find(id.name());
             case SOURCES -> sources.find(id.name());
             case GROUPS -> groups.deadLetters(id.name());
-            case INVALID, BACKLOGS -> groups.deadLetters.of(id);
+            case INVALID, BACKLOGS, DENIED -> groups.deadLetters.of(id);
             case BRIDGES -> bridges.get().contains(id.name()) ? groups.deadLetters.of(id) : null;
         };
     }
@@ -140,7 +140,7 @@ public final class DeadLetterRoutes implements Routes {
         DeadLetterQueue left = switch (id.owner()) {
             case SINKS -> withoutReplay(id, SinkLetters::ofSink);
             case SOURCES -> withoutReplay(id, SourceLetters::describe);
-            case GROUPS, INVALID, BACKLOGS, BRIDGES -> groups.deadLetters.of(id);
+            case GROUPS, INVALID, BACKLOGS, DENIED, BRIDGES -> groups.deadLetters.of(id);
         };
         await(reply, left.count(), letters -> {
             if (letters == 0) {

@@ -6,6 +6,7 @@ import io.covey.api.TenantsApi.TenantDeleted;
 import io.covey.api.confirm.Effect;
 import io.covey.broker.Node;
 import io.covey.broker.query.QueryPage;
+import io.covey.bucket.deadletter.DeniedQueue;
 import io.covey.bucket.tenant.SharedBacklog;
 import io.covey.config.Configuration;
 import io.covey.config.Key;
@@ -109,10 +110,11 @@ record DeletionSteps(
         return found.future();
     }
 
-    /** Returns the shared queues that must still consume messages. The tenant's deferred queues are deleted with it. */
+    /** Returns the shared queues that must still consume messages. The tenant's own queues are deleted with it. */
     private List<String> blocking(QueryPage<String> holders) {
         return holders.first().stream()
                 .filter(queue -> !SharedBacklog.tenantOfDeferred(queue).equals(request.name()))
+                .filter(queue -> !DeniedQueue.isOf(Namespace.of(request.name()), queue))
                 .distinct()
                 .sorted()
                 .toList();

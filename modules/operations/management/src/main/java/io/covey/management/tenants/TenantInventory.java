@@ -6,6 +6,7 @@ import io.covey.bucket.command.DeclaredGroupsQuery;
 import io.covey.bucket.command.DelayedQuery;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionFilter;
+import io.covey.bucket.deadletter.DeniedQueue;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.SessionKind;
@@ -45,6 +46,8 @@ record TenantInventory(Node node, Namespace tenant, Scan scan) {
             String owner = group == null ? SharedBacklog.tenantOfDeferred(queue.clientId()) : Namespace.tenantOf(group);
             if (owner.equals(tenant.tenant())) {
                 counts.add(group == null ? Effect.MESSAGES : Effect.DEAD_LETTERS, queue.queueMessages());
+            } else if (DeniedQueue.isOf(tenant, queue.clientId())) {
+                counts.add(Effect.DEAD_LETTERS, queue.queueMessages());
             }
         }));
         parts.add(scan.forEach(

@@ -49,11 +49,12 @@ class AclMistakeTest {
 
             covey(nodes, "acl", "add", "allow subscribe announcements/#");
 
-            shop.send(shop.make.publish("orders/1", "during", 1, shop.nextId())).refused();
+            shop.publish("orders/1", "during", 1);
+            assertThat(covey(nodes, "dead-letters", "denied.$anonymous"))
+                    .contains(probe.id("shop"), "the ACL denies the topic");
             Waiting.untilDone(
-                    "the operator finds the publisher",
-                    () -> assertThat(covey(nodes, "rejections"))
-                            .contains(probe.id("shop"), "not authorized to publish"));
+                    "the verdict has the dead letter",
+                    () -> assertThat(nodes.node(0).get("/api/v1/nodes")).contains("1 dead letters wait in denied.*"));
             Wire denied = resume(probe);
             Waiting.untilDone(
                     "the backlog is withheld",
@@ -70,7 +71,7 @@ class AclMistakeTest {
 
             covey(nodes, "acl", "reset");
 
-            probe.client("shop").publish("orders/1", "during", 1);
+            assertThat(covey(nodes, "dead-letters", "denied.*", "--replay")).contains("1 queued for delivery");
             Wire allowed = resume(probe);
             for (int i = 0; i < BACKLOG; i++) {
                 allowed.receive("orders/1", "before " + i);

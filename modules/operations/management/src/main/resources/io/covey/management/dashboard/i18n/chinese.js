@@ -1089,7 +1089,7 @@ const messages = {
 
   'cause.publish_denied': '客户端无权发布该主题',
 
-  'remedy.publish_denied': '请在授权规则中允许该主题，或设置 access.refused-publish=drop 以保持连接',
+  'remedy.publish_denied': '请在授权规则中允许该主题，或设置 access.refused-publish=dead-letter 以保持连接',
 
   'cause.publish_rate': '客户端超出了发布速率限制',
 

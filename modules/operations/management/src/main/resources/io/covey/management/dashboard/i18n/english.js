@@ -1090,7 +1090,7 @@ const messages = {
 
   'cause.publish_denied': 'the client is not authorized to publish to the topic',
 
-  'remedy.publish_denied': 'Allow the topic in the ACL, or set access.refused-publish=drop to keep such clients connected',
+  'remedy.publish_denied': 'Allow the topic in the ACL, or set access.refused-publish=dead-letter to keep such clients connected',
 
   'cause.publish_rate': 'the client exceeded its publish rate limit',
 

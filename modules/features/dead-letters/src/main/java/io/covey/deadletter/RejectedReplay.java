@@ -2,6 +2,7 @@ package io.covey.deadletter;
 
 import io.covey.broker.publish.SinkInput;
 import io.covey.broker.sink.SinkPort;
+import io.covey.broker.spi.DueMessageAuthorizer;
 import io.covey.bucket.command.DeclarationCommand;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;
@@ -15,16 +16,21 @@ import java.util.Locale;
 import java.util.Objects;
 
 /**
- * Publishes invalid messages through the current validations, one at a time and exactly once. Those that are still invalid
- * go to the end of the queue. Confined to the event loop of its port.
+ * Publishes invalid or denied messages through the current validations, one at a time and exactly once. A denied one is
+ * first authorized as its publisher. Those that are still rejected go to the end of the queue. Confined to the event loop of its port.
  */
-final class InvalidReplay extends SinkQueueReplay implements SinkPort.RepublishCallback {
+final class RejectedReplay extends SinkQueueReplay implements SinkPort.RepublishCallback {
     private static final int RECEIVE_MAXIMUM = 16;
 
+    /** The time of a message comes from another node, so one without a delay may be slightly ahead. */
+    private static final int CLOCK_SKEW_MILLIS = 500;
+
+    private final boolean authorizes;
     private String source = "";
 
-    InvalidReplay(long max, SinkPort port) {
-        super(port, DeadLetterQueueId.INVALID_MESSAGES, max, RECEIVE_MAXIMUM);
+    RejectedReplay(DeadLetterQueueId queue, long max, SinkPort port) {
+        super(port, queue, max, RECEIVE_MAXIMUM);
+        this.authorizes = queue.owner() == DeadLetterQueueId.Owner.DENIED;
     }
 
     @Override
@@ -43,10 +49,29 @@ final class InvalidReplay extends SinkQueueReplay implements SinkPort.RepublishC
         if (letter.message().isExpired(nowMillis)) { // [MQTT-3.3.2-5]
             expired++;
             published();
+        } else if (!authorizes) {
+            publish(letter);
+        } else if (letter.message().publishedAtMillis() > nowMillis + CLOCK_SKEW_MILLIS) {
+            invalid(0, "the delayed message is not due yet");
+        } else {
+            port.authorize(letter, decision -> decided(letter, decision));
+        }
+    }
+
+    private void decided(MessageLetter letter, DueMessageAuthorizer.Decision decision) {
+        if (isDone()) {
             return;
         }
+        switch (decision) {
+            case ALLOWED -> publish(letter);
+            case DENIED -> invalid(0, "its publisher was still not authorized at the last replay");
+            case UNAVAILABLE -> fail("the user or its rules could not be loaded");
+        }
+    }
+
+    private void publish(MessageLetter letter) {
         SinkInput input = new SinkInput(
-                MessageLetter.forReplay(letter.message(), nowMillis),
+                MessageLetter.forReplay(letter.message(), port.loop().clusterMillis()),
                 letter.clientId(),
                 letter.identity(),
                 letter.peerAddress(),
@@ -63,15 +88,7 @@ final class InvalidReplay extends SinkQueueReplay implements SinkPort.RepublishC
 
     @Override
     public void invalid(int published, String reason) {
-        MessageLetter old = first();
-        Message again = new MessageLetter(
-                        reason,
-                        old.message(),
-                        old.clientId(),
-                        old.identity(),
-                        old.peerAddress(),
-                        old.sparkplugMetrics())
-                .encode(QoS.AT_LEAST_ONCE, Message.NEVER);
+        Message again = first().withReason(reason).encode(QoS.AT_LEAST_ONCE, Message.NEVER);
         long sequence = letters.element().sequence();
         DeduplicationId origin = new DeduplicationId(Issuer.QUEUE.source(source), 0, sequence, sequence);
         port.appendDeadLetter(
