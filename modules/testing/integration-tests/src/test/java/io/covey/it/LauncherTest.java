@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands as services and cron run them: without a locale. */
 @Timeout(300)
@@ -100,6 +103,34 @@ class LauncherTest {
                 .contains("Usage: covey start", "io.covey.cli.Main source: shared objects file");
         assertThat(end(begin("", tellsClasses, launcher.toString(), "status", "--help")))
                 .contains("Usage: covey status", "io.covey.cli.Main source: shared objects file");
+
+        // As on a machine with 256 MiB, where the JVM would start with 4 MiB of heap.
+        Map<String, String> small = Map.of("COVEY_JAVA_OPTS", "-Xlog:class+load -XX:MaxRAM=256m -XX:+UseSerialGC");
+        for (String command : List.of("start", "status")) {
+            assertThat(end(begin("", small, launcher.toString(), command, "--help")))
+                    .contains("io.covey.cli.Main source: shared objects file");
+            for (String unfit : List.of("-Xms4m -XX:+UseSerialGC", "-XX:+UseZGC", "-Xmx40g", "-Xshare:off")) {
+                assertThat(end(begin("", Map.of("COVEY_JAVA_OPTS", unfit), launcher.toString(), command, "--help")))
+                        .as(unfit)
+                        .startsWith("Usage: covey " + command);
+            }
+        }
+
+        // A replaced jar may be older than the archive, because packages keep the times of their files.
+        try (DirectoryStream<Path> jars = Files.newDirectoryStream(library, "covey-cli*.jar")) {
+            Files.setLastModifiedTime(jars.iterator().next(), FileTime.fromMillis(1_000_000));
+        }
+        assertThat(end(begin("", tellsClasses, launcher.toString(), "start", "--help")))
+                .contains("io.covey.cli.Main source: file:");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"COVEY_JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"})
+    void theCollectorAndHeapOfANodeBreakNoCommand(String variable) throws Exception {
+        Map<String, String> options = Map.of(variable, "-XX:+UseParallelGC -Xms256m");
+        for (String command : List.of("start", "check", "health")) {
+            assertThat(end(begin("", options, LAUNCHER, command, "--help"))).contains("Usage: covey " + command);
+        }
     }
 
     /** Also where the user may not raise priorities, of which Java would warn. */
