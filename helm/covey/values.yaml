@@ -81,8 +81,8 @@ clusterSecret:
   # Whether nodes without the secret are refused: true or false. Empty means true, unless running nodes may lack it.
   required: ""
 
-# Encryption of all traffic between nodes: disabled, permissive or required. Empty means required for a new
-# installation and for a release that requires it. Otherwise it means permissive, which encrypts whenever both nodes can.
+# Encryption of all traffic between nodes: disabled, permissive or required. Empty means required, but permissive
+# for the upgrade that turns encryption on, and while clusterSecret.required is false.
 clusterEncryption: ""
 
 # The newest format version that the cluster may write. Set 14 in the upgrade from Covey 0.5 to keep a

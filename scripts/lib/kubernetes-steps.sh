@@ -283,7 +283,7 @@ step_introduce() { # the upgrade gives a cluster secret to a release without one
   upgrade
   await_rollout
   expect_secret_required
-  expect_encryption permissive
+  expect_encryption required
 }
 
 render() { # CHART TAG [further arguments of helm template]

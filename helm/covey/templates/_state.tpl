@@ -110,10 +110,12 @@ They have only the standard label. Without cluster access, the version may be me
 {{ with $values.existingSecret }}{{ $text = lookup "v1" "Secret" $.Release.Namespace . | dig "data" "secret" "" | b64dec | trim }}{{ end }}
 {{ $isShort := and $text (lt (len $text) 32) }}
 
-{{/* The ConfigMap has the mode, because the StatefulSet is deleted when volumes grow. Only permissive fits unseen nodes. */}}
-{{ $mode := "required" }}
-{{ with .State.installedFiles }}{{ $mode = ternary "required" "permissive" (eq (toString .encryption) "required") }}{{ end }}
-{{ if and (eq $mode "required") (not (and .State.seesCluster $required)) }}{{ $mode = "permissive" }}{{ end }}
+{{/* The ConfigMap has the mode, because the StatefulSet is deleted when volumes grow. Running nodes may not encrypt. */}}
+{{ $allEncrypt := true }}
+{{ with .State.installedFiles }}
+{{ $allEncrypt = or (eq (toString .encryption) "required") (and (eq (toString .encryption) "permissive") $.State.rolledOut) }}
+{{ end }}
+{{ $mode := ternary "required" "permissive" (and $allEncrypt $required) }}
 {{ $_ := set .State "encryption" (ternary "disabled" (default $mode .Values.clusterEncryption) (not $secret)) }}
 {{ $_ := set .State "secret" (dict "name" $secret "isToken" $isToken "isRequired" $required "isShort" $isShort) }}
 {{- end }}

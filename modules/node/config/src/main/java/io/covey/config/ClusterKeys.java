@@ -36,9 +36,10 @@ public final class ClusterKeys {
             .bool(true);
 
     public static final Key<String> ENCRYPTION = KEYS.define("cluster.encryption")
-            .describe("mutual TLS between nodes, with certificates derived from cluster.secret; permissive: with every"
-                    + " node that can encrypt; required: other nodes are refused")
-            .choice("permissive", List.of("disabled", "permissive", "required"));
+            .describe("mutual TLS between nodes, with certificates derived from cluster.secret; required: nodes that"
+                    + " do not encrypt are refused; permissive: they get plaintext; auto: required, but permissive while"
+                    + " cluster.secret-required is false or cluster.former-secret is too short to encrypt")
+            .choice("auto", List.of("auto", "disabled", "permissive", "required"));
 
     public static final Key<String> HOST = KEYS.define("cluster.host")
             .describe("address at which the other nodes reach this node")

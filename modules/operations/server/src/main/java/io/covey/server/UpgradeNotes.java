@@ -151,11 +151,6 @@ public final class UpgradeNotes {
                         losesLocalTrust(),
                         "management.trust-local now defaults to auto, so local requests need credentials here; run covey as the node's user or root, give scripts a token from `covey tokens create`, and sign in with `covey dashboard`"),
                 new Note(
-                        configuration.get(ClusterKeys.ENABLED)
-                                && !configuration.isSet(ClusterKeys.ENCRYPTION)
-                                && configuration.isSet(ClusterKeys.SECRET),
-                        "cluster.encryption now defaults to permissive, so upgraded nodes encrypt their traffic, which costs CPU time; cluster.encryption=disabled keeps plaintext"),
-                new Note(
                         configuration.get(ClusterKeys.BACKUP_COUNT).equals("2"),
                         "a write now needs only two of three replicas, so after a loss of quorum, five nodes may wait for a fourth; if any three must be able to resume, stop all nodes and set cluster.backup-count=3"),
                 new Note(

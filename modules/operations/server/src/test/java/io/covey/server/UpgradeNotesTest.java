@@ -61,7 +61,6 @@ tenancy.attribute=site | tenancy.required=true | tenancy.required now
 tenancy.attribute=site | tenancy.metrics-tenants=500 | own traffic counters
 auth.jwt.key-file=k | auth.jwt.require-expiry=true | the claim exp
 auth.jwt.key-file=k | auth.jwt.allow-superuser=false | is_superuser
-cluster.enabled=true & cluster.secret=0123456789abcdef0123456789abcdef | cluster.encryption=required | cluster.encryption now
 listeners.s.port=8883 & listeners.s.client-ca-file=ca | listeners.s.client-ca-file= | openssl verify
 listeners.w.type=websocket & listeners.w.port=8080 | listeners.w.allowed-origins=* | allowed-origins
 sinks.r.type=republish & sinks.r.topic=a/${id} | sinks.r.topic=${topic}/${id/#} | dead letter

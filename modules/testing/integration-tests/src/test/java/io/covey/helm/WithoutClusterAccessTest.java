@@ -64,7 +64,9 @@ class WithoutClusterAccessTest {
     void theSecretIsRequiredAndTrafficIsEncryptedUnlessTheValuesSayOtherwise() {
         Manifests manifests = Chart.render(USERS);
         assertThat(manifests.variable(REQUIRED)).isEqualTo("true");
-        assertThat(manifests.variable("COVEY_CLUSTER_ENCRYPTION")).isEqualTo("permissive");
+        assertThat(manifests.variable("COVEY_CLUSTER__ENCRYPTION")).isEqualTo("required");
+        assertThat(Chart.render(USERS + "\nclusterSecret: {required: false}").variable("COVEY_CLUSTER_ENCRYPTION"))
+                .isEqualTo("permissive");
 
         Manifests open = Chart.render(USERS + "\nclusterSecret: {enabled: false}");
         assertThat(open.variable(REQUIRED)).isEqualTo("false");

@@ -125,13 +125,13 @@ class ZonesAndEncryptionTest {
         Manifests permissive = Chart.render("clusterEncryption: permissive");
         FakeCluster.apply(permissive);
         assertThat(Chart.refusal("clusterEncryption: required")).contains("wait for the rollout");
+        assertThat(Chart.render("{}").variable("COVEY_CLUSTER_ENCRYPTION")).isEqualTo("permissive");
 
         permissive
                 .statefulSet()
                 .put("status", Map.of("currentRevision", "b", "updateRevision", "b", "readyReplicas", 3));
         FakeCluster.install(permissive);
-        assertThat(Chart.render("clusterEncryption: required").variable(ENCRYPTION))
-                .isEqualTo("required");
+        assertThat(Chart.render("{}").variable(ENCRYPTION)).isEqualTo("required");
     }
 
     /** The StatefulSet is deleted when the volumes grow, while its pods keep running. */

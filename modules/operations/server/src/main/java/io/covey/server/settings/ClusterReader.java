@@ -117,7 +117,9 @@ public final class ClusterReader {
 
     private static MemberEncryption.Mode encryption(Configuration configuration) {
         String value = configuration.get(ClusterKeys.ENCRYPTION);
-        MemberEncryption.Mode mode = MemberEncryption.Mode.valueOf(value.toUpperCase(Locale.ROOT));
+        MemberEncryption.Mode mode = value.equals("auto")
+                ? automaticEncryption(configuration)
+                : MemberEncryption.Mode.valueOf(value.toUpperCase(Locale.ROOT));
         String setting = ClusterKeys.ENCRYPTION + ": '" + value + "' (from "
                 + configuration.source(ClusterKeys.ENCRYPTION) + ")";
         int length = configuration.text(ClusterKeys.SECRET).length();
@@ -147,9 +149,18 @@ public final class ClusterReader {
         }
         if (mode == MemberEncryption.Mode.REQUIRED && !configuration.get(ClusterKeys.SECRET_REQUIRED)) {
             throw new ConfigurationException(setting + " is not allowed while cluster.secret-required is false (from "
-                    + configuration.source(ClusterKeys.SECRET_REQUIRED) + "); expected disabled or permissive");
+                    + configuration.source(ClusterKeys.SECRET_REQUIRED) + "); expected auto, disabled or permissive");
         }
         return mode;
+    }
+
+    /** Requires encryption, unless this node or the nodes that the other settings admit cannot encrypt. */
+    private static MemberEncryption.Mode automaticEncryption(Configuration configuration) {
+        String former = configuration.text(ClusterKeys.FORMER_SECRET);
+        boolean allCanEncrypt = configuration.get(ClusterKeys.SECRET_REQUIRED)
+                && configuration.text(ClusterKeys.SECRET).length() >= ENCRYPTION_SECRET_LENGTH_MIN
+                && (former.isEmpty() || former.length() >= ENCRYPTION_SECRET_LENGTH_MIN);
+        return allCanEncrypt ? MemberEncryption.Mode.REQUIRED : MemberEncryption.Mode.PERMISSIVE;
     }
 
     private static ClusterSettings.@Nullable Secret secret(Configuration configuration) {

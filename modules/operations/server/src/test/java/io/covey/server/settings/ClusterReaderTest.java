@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 
 class ClusterReaderTest {
     private static final List<String> CLUSTER = List.of("cluster.enabled=true", "cluster.members=127.0.0.1:5701");
@@ -115,8 +117,22 @@ class ClusterReaderTest {
             assignments.add("cluster.secret=" + "x".repeat(31));
             assertThatThrownBy(() -> settings(assignments)).hasMessageContaining("cluster.former-secret");
             assignments.add("cluster.secret=" + "x".repeat(32));
-            assertThat(cluster(settings(assignments)).encryption()).isEqualTo(MemberEncryption.Mode.PERMISSIVE);
+            assertThat(cluster(settings(assignments)).encryption()).isEqualTo(MemberEncryption.Mode.REQUIRED);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "cluster.secret-required=true, REQUIRED",
+        "cluster.former-secret=0123456789abcdef0123456789abcdef, REQUIRED",
+        "cluster.secret-required=false, PERMISSIVE",
+        "cluster.former-secret=0123456789abcdef, PERMISSIVE"
+    })
+    void byDefaultPlaintextIsAllowedOnlyWhileASecretIsIntroduced(String setting, MemberEncryption.Mode expected) {
+        List<String> assignments = new ArrayList<>(CLUSTER);
+        assignments.addAll(List.of("cluster.secret=" + "x".repeat(32), setting));
+
+        assertThat(cluster(settings(assignments)).encryption()).isEqualTo(expected);
     }
 
     @Test

@@ -64,7 +64,7 @@ class EncryptedClusterTest {
             }
 
             assertThat(cluster.node(0).terminate()).isZero();
-            modes[0] = "required";
+            modes[0] = "permissive";
             try (PacketCapture mixed = new PacketCapture(ports, directory)) {
                 cluster.restart(0);
                 cluster.awaitReady();

@@ -80,7 +80,7 @@ export default {
   'cluster.secret': '节点间相互认证的共享密钥，至少 16 个字符；为空：任何能访问集群端口并知道集群名称的主机都能加入',
   'cluster.former-secret': '之前的集群密钥，在滚动轮换密钥期间同样被接受',
   'cluster.secret-required': '是否拒绝没有 cluster.secret 的节点；仅在为运行中的集群引入密钥期间设为 false',
-  'cluster.encryption': '节点间使用双向 TLS，证书由 cluster.secret 派生；permissive：与所有支持加密的节点加密；required：拒绝其他节点',
+  'cluster.encryption': '节点间使用双向 TLS，证书由 cluster.secret 派生；required：拒绝不加密的节点；permissive：与这些节点明文通信；auto：即 required，但当 cluster.secret-required 为 false 或 cluster.former-secret 太短而无法加密时为 permissive',
   'cluster.host': '其他节点访问此节点的地址',
   'cluster.port': '成员管理和复制使用的端口（Hazelcast）',
   'cluster.event-bus-port': '节点间消息使用的端口（Vert.x 事件总线）',
