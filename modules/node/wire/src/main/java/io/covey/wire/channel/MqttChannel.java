@@ -98,6 +98,9 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
      */
     private static final int PACKETS_PER_CLOCK_READING = 32;
 
+    /** A paused WebSocket connection is read until it holds this much data, so that control frames get a response. */
+    private static final int READ_AHEAD_BYTES = 4 << 10;
+
     private enum Phase {
         OPEN,
         VIOLATED,
@@ -341,6 +344,7 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
             discardInput();
         } else if (!mayRead()) {
             receiveBuffer.compact();
+            updateAutoRead();
         }
         countUnfinished();
     }
@@ -514,12 +518,20 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
         // Once the channel is no longer open, it keeps reading and discards the bytes, to detect when the client
         // closes.
         boolean on = phase == Phase.OPEN ? mayRead() : discardsMore();
-        if (!inputClosed && channel.config().isAutoRead() != on) { // epoll cannot resume reading after EOF
-            channel.config().setAutoRead(on);
+        boolean reads = on || readsAhead();
+        if (!inputClosed && channel.config().isAutoRead() != reads) { // epoll cannot resume reading after EOF
+            channel.config().setAutoRead(reads);
         }
         if (on && !decoding && receiveBuffer.hasArrived()) {
             loop.submit(this::decodeRest);
         }
+    }
+
+    private boolean readsAhead() {
+        return settings.type() == ListenerSettings.Type.WEBSOCKET
+                && phase == Phase.OPEN
+                && !overloadPause.isPaused()
+                && receiveBuffer.bytes() < READ_AHEAD_BYTES;
     }
 
     @Override
@@ -679,17 +691,27 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
     /**
      * Half-closes the connection. Closing a socket with unread input sends a TCP reset, which can make the client miss
      * the DISCONNECT and its reason code. The client then closes its side, or {@link #closeTimeout} does. After the
-     * client's own DISCONNECT there is no unread input, so the channel is closed fully.
+     * client's own DISCONNECT there is no unread input, so the channel is closed fully. With TLS there is no half-close,
+     * but a WebSocket client responds to the close frame (RFC 6455, 5.5.1).
      */
     private void endOutput() {
-        if (!disconnectReceived
-                && !inputClosed
-                && channel instanceof DuplexChannel duplex
-                && channel.pipeline().get(SslHandler.class) == null) {
+        boolean isSecure = channel.pipeline().get(SslHandler.class) != null;
+        if (disconnectReceived || inputClosed) {
+            leave();
+        } else if (!isSecure && channel instanceof DuplexChannel duplex) {
             duplex.shutdownOutput().addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
-        } else {
+        } else if (!isSecure || settings.type() == ListenerSettings.Type.TCP) {
             leave();
         }
+    }
+
+    /**
+     * Ends the connection for the broker, as if the socket had closed. The caller closes the socket when its pending
+     * output is written; until then {@link SlowConsumerMonitor} watches it.
+     */
+    public void endBeforeSocket() {
+        awaitTurnEnd();
+        socketClosed();
     }
 
     private void leave() {
@@ -794,6 +816,10 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
+        socketClosed();
+    }
+
+    private void socketClosed() {
         boolean hasFailed = outputLost;
         inactive = true;
         inputClosed = true;

@@ -1,10 +1,13 @@
 package io.covey.wire.websocket;
 
+import io.covey.protocol.ReasonCode;
 import io.covey.wire.channel.MqttChannel;
 import io.covey.wire.loop.CloseThrottle;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http.websocketx.BinaryWebSocketFrame;
@@ -12,6 +15,9 @@ import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import io.netty.util.ReferenceCountUtil;
+import io.netty.util.concurrent.PromiseNotifier;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +42,7 @@ final class WebSocketStream extends ChannelDuplexHandler {
     private static final int SHORT_LENGTH_MAX = 125;
 
     private static final int LENGTH_IN_TWO_BYTES = 126;
+    private static final int STATUS_CODE_MAX = 4_999;
 
     private final MqttChannel mqtt;
     private Field field = Field.TYPE;
@@ -50,8 +57,17 @@ final class WebSocketStream extends ChannelDuplexHandler {
     private int mask;
 
     private boolean expectsContinuation;
-    private byte @Nullable [] ping;
-    private boolean hasSentClose;
+
+    /** The payload of the ping or close frame that is being read. */
+    private byte @Nullable [] control;
+
+    /** The payload of the latest ping, while its pong waits for {@link #lastPong}. */
+    private byte @Nullable [] unansweredPing;
+
+    private @Nullable ChannelFuture lastPong;
+
+    /** The write of this side's close frame, which no other frame may follow. */
+    private @Nullable ChannelFuture sentClose;
 
     /** What the next byte belongs to. */
     private enum Field {
@@ -98,8 +114,54 @@ final class WebSocketStream extends ChannelDuplexHandler {
                     opcode == TEXT ? WebSocketCloseStatus.INVALID_MESSAGE_TYPE : WebSocketCloseStatus.PROTOCOL_ERROR,
                     "the client sent " + error);
         } else if (wasOpen && field == Field.NONE) {
-            CloseThrottle.closeNow(context.channel());
+            respondToClose(context, Objects.requireNonNull(control));
         }
+    }
+
+    /** Completes the closing handshake (RFC 6455, 5.5.1). The socket closes once it has taken the response. */
+    private void respondToClose(ChannelHandlerContext context, byte[] payload) {
+        WebSocketCloseStatus violation = closeViolation(payload);
+        if (violation != null) {
+            mqtt.explainClose(ReasonCode.PROTOCOL_ERROR, "the client sent an invalid WebSocket close frame");
+        }
+        mqtt.endTurn(); // the responses to the packets before the close frame
+        ChannelFuture response =
+                sendClose(context, violation != null ? new CloseWebSocketFrame(violation) : echo(payload));
+        if (!response.isDone()) {
+            mqtt.endBeforeSocket();
+        }
+        response.addListener(written -> CloseThrottle.closeNow(context.channel()));
+    }
+
+    /** Returns the status that rejects the payload of a close frame, or null if it is valid (RFC 6455, 7.4 and 8.1). */
+    private static @Nullable WebSocketCloseStatus closeViolation(byte[] payload) {
+        if (payload.length == 0) {
+            return null;
+        }
+        ByteBuf bytes = Unpooled.wrappedBuffer(payload);
+        int code = payload.length < Short.BYTES ? 0 : bytes.readUnsignedShort();
+        if (code > STATUS_CODE_MAX || !WebSocketCloseStatus.isValidStatusCode(code)) {
+            return WebSocketCloseStatus.PROTOCOL_ERROR;
+        }
+        return ByteBufUtil.isText(bytes, StandardCharsets.UTF_8) ? null : WebSocketCloseStatus.INVALID_PAYLOAD_DATA;
+    }
+
+    /** Returns a close frame with the client's status code, if it has sent one. */
+    private static CloseWebSocketFrame echo(byte[] payload) {
+        return new CloseWebSocketFrame(
+                true, 0, Unpooled.wrappedBuffer(payload, 0, Math.min(payload.length, Short.BYTES)));
+    }
+
+    /** Sends the frame unless a close frame has been sent, and returns the write of the first one. */
+    private ChannelFuture sendClose(ChannelHandlerContext context, CloseWebSocketFrame frame) {
+        if (sentClose != null) {
+            frame.release();
+            return sentClose;
+        }
+        ChannelPromise written = context.newPromise();
+        sentClose = written; // before any write, whose listeners may run immediately
+        sendPong(context);
+        return context.writeAndFlush(frame, written);
     }
 
     /** Returns what is wrong with the frame, or null. */
@@ -149,7 +211,7 @@ final class WebSocketStream extends ChannelDuplexHandler {
         }
         if (length <= SHORT_LENGTH_MAX) {
             payloadLeft = length;
-            ping = opcode == PING ? new byte[length] : null;
+            control = opcode == PING || opcode == CLOSE ? new byte[length] : null;
             expect(Field.MASK, Integer.BYTES);
             return null;
         }
@@ -174,40 +236,70 @@ final class WebSocketStream extends ChannelDuplexHandler {
             mask = Integer.rotateLeft(mask, Byte.SIZE);
             bytes.setByte(end + done, bytes.readByte() ^ mask);
         }
-        if (ping != null) {
-            bytes.getBytes(end, ping, ping.length - (int) payloadLeft, length);
+        if (control != null) {
+            bytes.getBytes(end, control, control.length - (int) payloadLeft, length);
         }
         payloadLeft -= length;
         return opcode >= CLOSE ? end : end + length;
     }
 
-    /** A server need not respond to every ping (RFC 6455, 5.5.3), and pongs would pile up for a slow consumer. */
     private void endFrame(ChannelHandlerContext context) {
-        if (ping != null && !hasSentClose && context.channel().isWritable()) {
-            var unused = context.writeAndFlush(new PongWebSocketFrame(Unpooled.wrappedBuffer(ping)));
+        if (opcode == CLOSE) {
+            field = Field.NONE;
+            return;
         }
-        ping = null;
-        field = opcode == CLOSE ? Field.NONE : Field.TYPE;
+        if (opcode == PING && sentClose == null) {
+            respondToPing(context);
+        }
+        control = null;
+        field = Field.TYPE;
+    }
+
+    /**
+     * Responds even while the output is full. Pongs would then pile up, so one waits for the previous one, and responds
+     * only to the latest ping (RFC 6455, 5.5.3).
+     */
+    private void respondToPing(ChannelHandlerContext context) {
+        boolean isWaiting = unansweredPing != null;
+        unansweredPing = control;
+        if (isWaiting) {
+            return;
+        }
+        if (lastPong == null || lastPong.isDone() || context.channel().isWritable()) {
+            sendPong(context);
+        } else {
+            // Deferred, because the listener may run inside a flush of the socket or the TLS handler.
+            lastPong.addListener(written -> context.executor().execute(() -> sendPong(context)));
+        }
+    }
+
+    private void sendPong(ChannelHandlerContext context) {
+        byte[] payload = unansweredPing;
+        unansweredPing = null;
+        if (payload != null) {
+            lastPong = context.writeAndFlush(new PongWebSocketFrame(Unpooled.wrappedBuffer(payload)));
+        }
     }
 
     @Override
     @SuppressWarnings("FutureReturnValueIgnored") // the caller has the promise
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
-        if (hasSentClose) {
+        if (message instanceof CloseWebSocketFrame frame) {
+            PromiseNotifier.cascade(false, sendClose(context, frame), promise);
+        } else if (sentClose != null) {
             ReferenceCountUtil.release(message);
             promise.trySuccess();
-            return;
+        } else {
+            context.write(message instanceof ByteBuf bytes ? new BinaryWebSocketFrame(bytes) : message, promise);
         }
-        hasSentClose = message instanceof CloseWebSocketFrame;
-        context.write(message instanceof ByteBuf bytes ? new BinaryWebSocketFrame(bytes) : message, promise);
     }
 
+    /** Aborts the connection. An orderly close has sent its close frame before. */
     @Override
     @SuppressWarnings("FutureReturnValueIgnored") // the caller has the promise
     public void close(ChannelHandlerContext context, ChannelPromise promise) {
-        if (!hasSentClose && context.channel().isActive()) {
-            hasSentClose = true;
-            context.writeAndFlush(new CloseWebSocketFrame(WebSocketCloseStatus.NORMAL_CLOSURE));
+        if (sentClose == null && context.channel().isActive()) {
+            sendClose(context, new CloseWebSocketFrame(WebSocketCloseStatus.ENDPOINT_UNAVAILABLE));
         }
         context.close(promise);
     }

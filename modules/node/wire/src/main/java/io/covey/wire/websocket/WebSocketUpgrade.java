@@ -27,6 +27,7 @@ import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocket13FrameEncoder;
 import io.netty.handler.codec.http.websocketx.WebSocketHandshakeException;
 import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker13;
@@ -38,6 +39,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +53,8 @@ public final class WebSocketUpgrade extends HttpRequestDecoder {
 
     /** The drafts 7 and 8 have the frames of RFC 6455. */
     private static final Set<String> VERSIONS = Set.of("7", "8", "13");
+
+    private static final Pattern SCHEME_AND_AUTHORITY = Pattern.compile("(?i)^(?:http|ws)s?://[^/]*");
 
     private static final Set<String> SUB_PROTOCOLS =
             Set.copyOf(List.of(MqttServerOptions.MQTT_SUBPROTOCOL_CSV_LIST.split(", ")));
@@ -87,6 +91,8 @@ public final class WebSocketUpgrade extends HttpRequestDecoder {
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) throws Exception {
         if (isOver) {
             in.skipBytes(in.readableBytes());
+        } else if (searched == 0 && isLineBreak(in.getByte(in.readerIndex()))) {
+            in.skipBytes(1); // empty lines may precede a request (RFC 9112, 2.2)
         } else if (!startsWithMethod(in)) {
             refuse(context, UpgradeRefusal.noHttp());
         } else if (isComplete(in)) {
@@ -109,6 +115,10 @@ public final class WebSocketUpgrade extends HttpRequestDecoder {
     protected void decodeLast(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
         end(); // decode has seen all bytes
         CloseThrottle.closeNow(context.channel());
+    }
+
+    private static boolean isLineBreak(byte next) {
+        return next == '\r' || next == '\n';
     }
 
     /** MQTT and TLS start with other bytes, and would wait for a response until the deadline. */
@@ -265,10 +275,8 @@ public final class WebSocketUpgrade extends HttpRequestDecoder {
         if (!request.method().equals(HttpMethod.GET)) {
             return UpgradeRefusal.noUpgrade(HttpResponseStatus.BAD_REQUEST);
         }
-        String uri = request.uri();
-        int query = uri.indexOf('?');
-        String path = query < 0 ? uri : uri.substring(0, query);
-        if (!isServed(path)) {
+        String path = path(request.uri());
+        if (!isServed(path) && !isServed(decoded(path))) {
             return UpgradeRefusal.path(path, settings);
         }
         if (!request.headers()
@@ -283,6 +291,24 @@ public final class WebSocketUpgrade extends HttpRequestDecoder {
             return UpgradeRefusal.origin(origin, settings);
         }
         return offersMqtt(request) ? null : UpgradeRefusal.subProtocol();
+    }
+
+    /** Returns the path of a request target, which may be an absolute URI (RFC 6455, 4.1). */
+    private static String path(String target) {
+        int query = target.indexOf('?');
+        String path = SCHEME_AND_AUTHORITY
+                .matcher(query < 0 ? target : target.substring(0, query))
+                .replaceFirst("");
+        return path.isEmpty() ? "/" : path;
+    }
+
+    /** Resolves percent-encoding. Returns an invalid path as it is. */
+    private static String decoded(String path) {
+        try {
+            return new QueryStringDecoder(path).path();
+        } catch (IllegalArgumentException invalid) {
+            return path;
+        }
     }
 
     /** Returns whether the listener serves this path. Ignores a trailing slash, which some clients append. */

@@ -26,6 +26,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -193,6 +194,9 @@ class InputDrainTest {
             assertProcessed(server);
             assertThat(Duration.ofNanos(System.nanoTime() - beganNanos).toMillis())
                     .isGreaterThanOrEqualTo(pause == Pause.RATE ? 150 : 0);
+            if (close == Close.WEBSOCKET_FRAME) { // the socket stays open until it has taken the close frame
+                client.socket.getInputStream().transferTo(OutputStream.nullOutputStream());
+            }
             server.runAndWait(() -> assertThat(gate.connections()).isZero());
             assertThat(gate.inputBytes()).isZero();
         }
