@@ -9,6 +9,7 @@ import io.covey.protocol.Property;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
+import io.covey.protocol.packet.Publish;
 import io.covey.protocol.packet.Subscribe;
 import io.covey.testkit.SeedSearch;
 import java.time.Duration;
@@ -334,6 +335,11 @@ class BadLinkTest {
             assertThat(names(model.deadLetters())).as("dead letters").isEmpty();
             assertThat(model.dropped).isEmpty();
             assertThat(model.bridge.state().problem()).isEmpty();
+            assertThat(remote.packets(Publish.class)).allMatch(packet -> packet.qos() == QoS.of(qos));
+            assertThat(remote.packets(Subscribe.class))
+                    .flatMap(Subscribe::subscriptions)
+                    .filteredOn(request -> request.qos() != QoS.AT_MOST_ONCE) // that of the retained messages
+                    .allMatch(request -> request.qos() == QoS.EXACTLY_ONCE);
             List<String> arrivedOut = names(remote.payloads());
             List<String> arrivedIn = names(model.device.received);
             assertThat(arrivedOut.stream().distinct()).containsExactlyElementsOf(sentOut);

@@ -44,8 +44,21 @@ class BridgeSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void nothingIsLostOrderIsKeptAndNoRetainedMessageDisappears(long seed) {
+        run(seed, null);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void nothingIsLostAtABrokerWithoutQos2(long seed) {
+        List<Object> reactions =
+                List.of(ModelRemote.CLOSE, ModelRemote.IGNORE, ReasonCode.UNSPECIFIED_ERROR, ReasonCode.GRANTED_QOS_1);
+        run(seed, reactions.get(Math.floorMod(seed, reactions.size())));
+    }
+
+    /** @param toQos2 the reaction of an MQTT 3.1.1 broker to QoS 2; null if it supports QoS 2 */
+    private static void run(long seed, Object toQos2) {
         try (BridgeModel model = new BridgeModel()) {
-            Run run = new Run(model, new Random(new SplittableRandom(seed).nextLong()));
+            Run run = new Run(model, new Random(new SplittableRandom(seed).nextLong()), toQos2);
             try {
                 run.play();
                 run.verify();
@@ -93,6 +106,7 @@ class BridgeSimulationTest {
         /** Messages that were sent before the bridge could know of a rejection on their topic. */
         private final List<Publish> behindRejection = new ArrayList<>();
 
+        private final boolean hasQos2;
         private final boolean forgets;
         private final boolean restricted;
         private final int retainedQos;
@@ -101,11 +115,12 @@ class BridgeSimulationTest {
         private long rejectsUntilMillis;
         private int numbers;
 
-        Run(BridgeModel model, Random random) {
+        Run(BridgeModel model, Random random, Object toQos2) {
             this.model = model;
             this.random = random;
             remote = model.remote;
-            model.version = random.nextBoolean() ? ProtocolVersion.V5 : ProtocolVersion.V3_1_1;
+            hasQos2 = toQos2 == null;
+            model.version = random.nextBoolean() && hasQos2 ? ProtocolVersion.V5 : ProtocolVersion.V3_1_1;
             model.receiveMaximum = random.nextBoolean() ? 1_024 : 1 + random.nextInt(10);
             remote.latencyMicros = 200 + random.nextInt(60_000);
             forgets = random.nextInt(3) == 0;
@@ -114,6 +129,9 @@ class BridgeSimulationTest {
                 remote.clientIds = any -> "from-certificate";
             }
             remote.onPublish = this::reactAndRecord;
+            if (!hasQos2) {
+                remote.rejectQos2(toQos2);
+            }
             model.device.subscribe("in/#");
             retainedQos = random.nextInt(2);
             model.start("out/# out 2", "in/# in 2", "r/# both " + retainedQos);
@@ -166,7 +184,7 @@ class BridgeSimulationTest {
             }
             faulty = false;
             remote.mayRead = (clientId, topic) -> true;
-            model.time.pass(120);
+            model.time.pass(hasQos2 ? 120 : 600); // each ignored attempt takes the acknowledgement timeout
             model.whileOffline(() -> {});
             model.time.pass(60);
         }
@@ -278,12 +296,13 @@ class BridgeSimulationTest {
             }
             assertInOrder(model.device.received);
             // A remote broker that loses its session cannot recognise the messages that were in flight.
-            assertThat(forgets ? List.<String>of() : arrived)
+            assertThat(forgets || !hasQos2 ? List.<String>of() : arrived)
                     .filteredOn(each -> each.contains("/2 "))
                     .doesNotHaveDuplicates();
-            assertThat(model.device.received)
+            assertThat(hasQos2 ? model.device.received : List.<String>of())
                     .filteredOn(each -> each.contains("/2 "))
                     .doesNotHaveDuplicates();
+            assertThat(model.bridge.state().problem().contains("QoS 2")).isEqualTo(!hasQos2);
             verifyRetained();
         }
 

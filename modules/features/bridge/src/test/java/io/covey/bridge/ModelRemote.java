@@ -37,6 +37,7 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** A remote broker with sessions and retained messages, whose misbehaviour a test chooses. */
@@ -68,6 +69,9 @@ public final class ModelRemote {
 
     /** Returns a {@link ReasonCode}, {@link #CLOSE} or {@link #IGNORE}. */
     public Function<SubscriptionRequest, Object> onSubscribe = request -> ReasonCode.granted(request.qos());
+
+    /** Returns {@link ReasonCode#SUCCESS}, {@link #CLOSE} or {@link #IGNORE} for a PUBREL. */
+    public Supplier<Object> onRelease = () -> ReasonCode.SUCCESS;
 
     /** Whether a client id gets messages of a topic. Like Mosquitto, the broker grants the subscription anyway. */
     public BiPredicate<String, String> mayRead = (clientId, topic) -> true;
@@ -153,6 +157,15 @@ public final class ModelRemote {
         });
     }
 
+    /** Makes the broker react so to every QoS 2 packet. A reason code applies to SUBSCRIBE; the others then close. */
+    public void rejectQos2(Object reaction) {
+        Object other = reaction instanceof ReasonCode ? CLOSE : reaction;
+        Function<Publish, Object> before = onPublish;
+        onPublish = packet -> packet.qos() == QoS.EXACTLY_ONCE ? other : before.apply(packet);
+        onSubscribe = request -> request.qos() == QoS.EXACTLY_ONCE ? reaction : ReasonCode.granted(request.qos());
+        onRelease = () -> other;
+    }
+
     public int connections() {
         return links.size();
     }
@@ -224,8 +237,13 @@ public final class ModelRemote {
         } else if (packet instanceof Unsubscribe unsubscribe) {
             unsubscribe.filters().forEach(session.filters::remove);
         } else if (packet instanceof PubRel release) {
-            session.unreleased.remove(release.packetId());
-            link.toBridge(new PubComp(release.packetId(), ReasonCode.SUCCESS, Properties.EMPTY));
+            Object reaction = onRelease.get();
+            if (reaction == CLOSE) {
+                link.closeRemoteEnd();
+            } else if (reaction != IGNORE) {
+                session.unreleased.remove(release.packetId());
+                link.toBridge(new PubComp(release.packetId(), ReasonCode.SUCCESS, Properties.EMPTY));
+            }
         } else if (packet instanceof PubRec received) {
             assertThat(received.reason()).isEqualTo(ReasonCode.SUCCESS);
             PubRel release = new PubRel(received.packetId(), ReasonCode.SUCCESS, Properties.EMPTY);
@@ -348,7 +366,15 @@ public final class ModelRemote {
         session.link.toBridge(new SubAck(packet.packetId(), Properties.EMPTY, reasons));
         for (int i = 0; i < reasons.size(); i++) {
             SubscriptionRequest request = packet.subscriptions().get(i);
-            Filter filter = new Filter(request, packet.properties().number(Property.SUBSCRIPTION_IDENTIFIER, 0));
+            SubscriptionRequest granted = reasons.get(i).isError()
+                    ? request
+                    : new SubscriptionRequest(
+                            request.filter(),
+                            QoS.of(reasons.get(i).value()),
+                            request.noLocal(),
+                            request.retainAsPublished(),
+                            request.retainHandling());
+            Filter filter = new Filter(granted, packet.properties().number(Property.SUBSCRIPTION_IDENTIFIER, 0));
             if (!reasons.get(i).isError()
                     && (session.filters.put(request.filter(), filter) == null || request.retainHandling() == 0)
                     && (retainedForWildcards || !TopicFilters.hasWildcard(request.filter()))) {

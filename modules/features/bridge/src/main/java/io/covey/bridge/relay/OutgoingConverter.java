@@ -29,7 +29,7 @@ final class OutgoingConverter {
     }
 
     /** @param topic the topic name at the remote broker */
-    Delivery copy(Delivery delivery, String topic) {
+    Delivery copy(Delivery delivery, String topic, QoS qosMax) {
         Message message = delivery.message();
         Properties properties = limits.isV5()
                 ? context.environment
@@ -49,7 +49,7 @@ final class OutgoingConverter {
                         message.publishedAtMillis(),
                         message.expiresAtMillis());
         // [MQTT-3.2.2-11] [MQTT-3.2.2-14]
-        return new Delivery(copy, delivery.qos().min(limits.qosMax()), delivery.retain() && limits.retainSent());
+        return new Delivery(copy, delivery.qos().min(qosMax), delivery.retain() && limits.retainSent());
     }
 
     /** Returns null if the copy is a valid packet that the remote broker's limits allow. */

@@ -19,12 +19,12 @@ import io.covey.protocol.packet.PubRec;
 import io.covey.protocol.packet.PubRel;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
@@ -43,11 +43,13 @@ final class OutgoingRelay implements RepairSender {
     private static final int UNSPECIFIED_ERRORS_MAX = 13;
 
     private static final int PACKET_IDS = 65_535;
+    private static final int PUBREL_BYTES = 4;
 
     private final BridgeContext context;
     private final DeadLetters deadLetters;
     private final PoisonMessageDetector suspects;
     private final RejectionTrial trial;
+    private final Qos2Fallback fallback;
     private final ReorderReporter reorderings;
     private final EventLoop loop;
     private final SendThrottle throttle;
@@ -73,8 +75,8 @@ final class OutgoingRelay implements RepairSender {
     /** Identifiers whose PUBREL was sent on behalf of an earlier connection. They count towards the window. */
     private final Set<Integer> resumedReleases = new LinkedHashSet<>();
 
-    /** QoS 2 messages that were downgraded to a lower QoS. The bridge itself responds to their PUBREL. */
-    private final BitSet downgraded = new BitSet();
+    /** Such identifiers while PUBREL is a suspect. The first is sent alone, and the others wait for its response. */
+    private final List<Integer> heldReleases = new ArrayList<>();
 
     /** The suspected poison message that is currently the only message in flight. */
     private @Nullable OutgoingMessage isolated;
@@ -106,6 +108,7 @@ final class OutgoingRelay implements RepairSender {
         throttle = state.throttle();
         suspects = state.suspects();
         trial = state.trial();
+        fallback = state.fallback();
         reorderings = state.reorderings();
         deadLetters = state.deadLetters();
         this.context = context;
@@ -123,7 +126,23 @@ final class OutgoingRelay implements RepairSender {
     /** Starts sending. Until then, messages are buffered. */
     void start() {
         started = true;
+        if (!heldReleases.isEmpty()) {
+            tryRelease();
+        }
         sendHeld();
+    }
+
+    private void tryRelease() {
+        int packetId = heldReleases.getFirst();
+        trial.send(
+                link,
+                Objects.requireNonNull(fallback.releaseSuspect()),
+                new RejectionTrial.Packet(PUBREL_BYTES, 0, () -> resumeRelease(packetId)));
+    }
+
+    private void resumeRelease(int packetId) {
+        resumedReleases.add(packetId);
+        releaseAtRemote(packetId);
     }
 
     /**
@@ -133,6 +152,7 @@ final class OutgoingRelay implements RepairSender {
     void publish(Delivery delivery, int packetId, boolean dup) {
         if (packetId != 0) {
             newestPacketId = packetId; // the session's Receive Maximum bounds how many are held
+            fallback.downgraded.clear(packetId);
         } else if (heldBytes + delivery.message().sizeBytes() > HELD_BYTES_MAX && !held.isEmpty()) {
             context.log.dropped(
                     true,
@@ -156,15 +176,18 @@ final class OutgoingRelay implements RepairSender {
     /** Handles a PUBREL from the local session. */
     void release(PubRel packet) {
         int packetId = packet.packetId();
-        if (downgraded.get(packetId) || link.limits.qosMax() != QoS.EXACTLY_ONCE) {
-            downgraded.clear(packetId);
+        if (fallback.downgraded.get(packetId) || fallback.qosMax(link.limits, null) != QoS.EXACTLY_ONCE) {
             loop.atEndOfTurn(() -> local.packet(new PubComp(packetId, ReasonCode.SUCCESS, Properties.EMPTY)));
-            return;
+        } else if (inFlight.containsKey(packetId)) {
+            link.output.send(packet);
+        } else if (fallback.releaseSuspect() == null || isolated != null) {
+            resumeRelease(packetId);
+        } else {
+            heldReleases.add(packetId);
+            if (started && heldReleases.size() == 1) {
+                tryRelease();
+            }
         }
-        if (!inFlight.containsKey(packetId)) {
-            resumedReleases.add(packetId);
-        }
-        link.output.send(packet);
     }
 
     @Override
@@ -216,7 +239,7 @@ final class OutgoingRelay implements RepairSender {
     private OutgoingConverter.@Nullable DropCause prepare(OutgoingMessage transfer) {
         Message message = transfer.message();
         // A QoS 2 message that may have arrived has to be completed [MQTT-4.3.3-7].
-        boolean begun = transfer.dup && transfer.original.qos().min(link.limits.qosMax()) == QoS.EXACTLY_ONCE;
+        boolean begun = transfer.dup && mayBeSentAtQos2(transfer);
         if (message.expiresAtMillis() != Message.NEVER && !begun && message.isExpired(loop.clusterMillis())) {
             return new OutgoingConverter.DropCause(BridgeEvents.Drop.EXPIRED, "its Message Expiry Interval has passed");
         }
@@ -236,12 +259,16 @@ final class OutgoingRelay implements RepairSender {
                             + " its ACL and limits, and " + context.key("max-packet-size")
                             + ", .max-qos and .send-retain");
         }
-        transfer.copy = copies.copy(transfer.original, topic);
+        transfer.copy = copies.copy(transfer.original, topic, fallback.qosMax(link.limits, suspect));
         return copies.dropCause(transfer.copy);
     }
 
+    private boolean mayBeSentAtQos2(OutgoingMessage transfer) {
+        return transfer.original.qos().min(fallback.qosMax(link.limits, null)) == QoS.EXACTLY_ONCE;
+    }
+
     private boolean maySend(OutgoingMessage transfer) {
-        if (!started || isolated != null || !link.output.isWritable()) {
+        if (!started || isolated != null || !heldReleases.isEmpty() || !link.output.isWritable()) {
             return false;
         }
         if (transfer.copy().qos() != QoS.AT_MOST_ONCE && !windowAdmits(transfer)) {
@@ -376,6 +403,10 @@ final class OutgoingRelay implements RepairSender {
             return false;
         }
         if (isolated != null) {
+            Suspect suspect = suspects.find(isolated.message());
+            if (suspect != null && suspect.lowered && transfer.original.qos() == QoS.EXACTLY_ONCE) {
+                lowered(transfer);
+            }
             suspects.clear(isolated.message());
             trial.responded();
             isolated = null;
@@ -387,6 +418,10 @@ final class OutgoingRelay implements RepairSender {
             rejected(transfer, reason);
         } else if (qos == QoS.EXACTLY_ONCE) {
             transfer.received = true;
+            int leftOver = fallback.acceptedAtQos2();
+            if (leftOver != 0 && !inFlight.containsKey(leftOver)) {
+                releaseAtRemote(leftOver);
+            }
             accepted(transfer);
             local.packet(new PubRec(packetId, ReasonCode.SUCCESS, Properties.EMPTY));
         } else {
@@ -397,6 +432,14 @@ final class OutgoingRelay implements RepairSender {
         return true;
     }
 
+    private void lowered(OutgoingMessage transfer) {
+        fallback.acceptedLowered(transfer.packetId, transfer.message().topic());
+        OutgoingMessage next = held.peek();
+        if (next != null) {
+            next.copy = null; // it was prepared for the former maximum
+        }
+    }
+
     private void completed(PubComp packet) {
         int packetId = packet.packetId();
         OutgoingMessage transfer = inFlight.get(packetId);
@@ -404,6 +447,12 @@ final class OutgoingRelay implements RepairSender {
             inFlight.remove(packetId);
             local.packet(packet);
         } else if (resumedReleases.remove(packetId)) {
+            fallback.releaseCompleted();
+            if (heldReleases.remove((Integer) packetId)) {
+                trial.responded();
+                heldReleases.forEach(this::resumeRelease);
+                heldReleases.clear();
+            }
             local.packet(packet);
         }
     }
@@ -497,7 +546,7 @@ final class OutgoingRelay implements RepairSender {
             return;
         }
         if (reason == ReasonCode.PACKET_IDENTIFIER_IN_USE && transfer.copy().qos() == QoS.EXACTLY_ONCE) {
-            releaseAtRemote(transfer); // left over from a session that this cluster has lost
+            releaseAtRemote(transfer.packetId); // left over from a session that this cluster has lost
         }
         if (wasSkipped(transfer)) {
             reorderings.possible(true, transfer.message().topic());
@@ -516,8 +565,8 @@ final class OutgoingRelay implements RepairSender {
     }
 
     /** Frees a Packet Identifier that the remote broker may hold, or it would take a later message for a duplicate. */
-    private void releaseAtRemote(OutgoingMessage transfer) {
-        link.output.send(new PubRel(transfer.packetId, ReasonCode.SUCCESS, Properties.EMPTY));
+    private void releaseAtRemote(int packetId) {
+        link.output.send(new PubRel(packetId, ReasonCode.SUCCESS, Properties.EMPTY));
     }
 
     // Completing.
@@ -525,9 +574,8 @@ final class OutgoingRelay implements RepairSender {
     private void discard(OutgoingMessage transfer, BridgeEvents.Drop reason, String detail) {
         Message message = transfer.message();
         Runnable done = () -> {
-            if (reason == BridgeEvents.Drop.UNACKNOWLEDGED
-                    && transfer.original.qos().min(link.limits.qosMax()) == QoS.EXACTLY_ONCE) {
-                releaseAtRemote(transfer);
+            if (reason == BridgeEvents.Drop.UNACKNOWLEDGED && mayBeSentAtQos2(transfer)) {
+                releaseAtRemote(transfer.packetId);
             }
             suspects.clear(message);
             complete(transfer, ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR);
@@ -559,7 +607,8 @@ final class OutgoingRelay implements RepairSender {
         } else if (transfer.original.qos() == QoS.AT_LEAST_ONCE) {
             local.packet(new PubAck(transfer.packetId, reason, Properties.EMPTY));
         } else {
-            downgraded.set(transfer.packetId, !reason.isError()); // after a positive PUBREC this cluster sends PUBREL
+            // After a positive PUBREC this cluster sends PUBREL.
+            fallback.downgraded.set(transfer.packetId, !reason.isError());
             local.packet(new PubRec(transfer.packetId, reason, Properties.EMPTY));
         }
     }
@@ -574,16 +623,20 @@ final class OutgoingRelay implements RepairSender {
     void failed(Rejections.DisconnectCause blame, boolean poison) {
         reportLostResponses();
         OutgoingMessage alone = isolated;
-        if (alone != null && poison) {
+        if (!link.limits.isV5() && blame != Rejections.DisconnectCause.NOT_A_MESSAGE) {
+            suspectQos2();
+        }
+        Suspect suspect = alone == null ? null : suspects.find(alone.message());
+        if (alone != null && poison && (suspect == null || suspect.poison)) {
             suspects.foundPoison(alone.message());
-        } else if (alone != null && blame == Rejections.DisconnectCause.CLOSED) {
+        } else if (alone != null && !poison && blame == Rejections.DisconnectCause.CLOSED) {
             suspects.interrupted(alone.message());
             context.log.warn(
                     "bridge lost its connection again while resending a message",
                     1,
                     () -> "topic=" + BridgeLog.printable(alone.message().topic()) + " bytes="
                             + alone.message().payload().length + "; it stays queued; if the link works, set "
-                            + context.key("max-packet-size") + " to the remote broker's limit");
+                            + context.key("max-packet-size") + " and .max-qos to the remote broker's limits");
         }
         if (alone != null || blame == Rejections.DisconnectCause.NOT_A_MESSAGE) {
             return;
@@ -595,6 +648,15 @@ final class OutgoingRelay implements RepairSender {
                 .toList();
         if (!oldest.isEmpty()) {
             suspects.suspect(oldest);
+        }
+    }
+
+    private void suspectQos2() {
+        if (isolated != null && isolated.copy().qos() == QoS.EXACTLY_ONCE) {
+            fallback.failedAlone(Objects.requireNonNull(suspects.find(isolated.message())));
+        }
+        if (!resumedReleases.isEmpty()) {
+            fallback.releaseFailed();
         }
     }
 

@@ -204,14 +204,23 @@ public final class Relay {
         Message stalled = outgoing.stalled();
         if (stalled != null) {
             return "connections keep closing while it sends " + stalled.payload().length + " bytes to "
-                    + BridgeLog.printable(stalled.topic()) + "; check the link and " + context.key("max-packet-size");
+                    + BridgeLog.printable(stalled.topic()) + "; check the link, " + context.key("max-packet-size")
+                    + " and .max-qos";
         }
         if (rejection != null) {
             return "the remote broker rejects messages with " + BridgeLog.code(rejection);
         }
-        return subscriptions.rejected().isEmpty()
-                ? localRejection
-                : "the remote broker rejects the subscriptions " + subscriptions.rejected();
+        if (!subscriptions.rejected().isEmpty()) {
+            return "the remote broker rejects the subscriptions " + subscriptions.rejected();
+        }
+        if (!localRejection.isEmpty()) {
+            return localRejection;
+        }
+        String outgoingQos = relayState.fallback().problem();
+        return outgoingQos.isEmpty() && relayState.subscriptionHistory().hasLoweredFilters()
+                ? "the remote broker does not grant QoS 2, so messages are received at a lower QoS; set "
+                        + context.key("max-qos") + " to its limit"
+                : outgoingQos;
     }
 
     /** Returns whether this cluster has temporarily rejected an incoming message. */

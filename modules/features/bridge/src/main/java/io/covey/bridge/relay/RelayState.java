@@ -12,6 +12,7 @@ import java.util.List;
 public record RelayState(
         SendThrottle throttle,
         PoisonMessageDetector suspects,
+        Qos2Fallback fallback,
         DeadLetters deadLetters,
         SyncState syncState,
         SubscriptionHistory subscriptionHistory,
@@ -26,6 +27,7 @@ public record RelayState(
         return new RelayState(
                 new SendThrottle(settings.limits()),
                 new PoisonMessageDetector(),
+                new Qos2Fallback(context),
                 new DeadLetters(settings, credentials, context.environment, context.log),
                 new SyncState(settings.name(), context.environment.retained(), context.loop, context.log),
                 new SubscriptionHistory(),

@@ -47,6 +47,8 @@ public final class RemoteSubscriptions {
     private final Set<String> granted = new HashSet<>();
     private final Map<String, String> rejected = new LinkedHashMap<>();
     private final Map<String, Integer> attempts = new HashMap<>();
+    /** The filters that were rejected at QoS 2, and are requested again at QoS 1. */
+    private final Set<String> lowered = new HashSet<>();
     /** The subscriptions of the plan that are not granted yet, by filter. */
     private final Map<String, SubscriptionPlan.Planned> missing = new LinkedHashMap<>();
     /** Null before the first request, and after a rejection. */
@@ -54,6 +56,7 @@ public final class RemoteSubscriptions {
 
     private List<SubscriptionPlan.Planned> outstanding = List.of();
     private QoS qosMax;
+    private boolean qos2Ignored;
     private int packetId;
 
     /** @param done runs once, when every filter is granted or rejected */
@@ -66,7 +69,7 @@ public final class RemoteSubscriptions {
         history = state.subscriptionHistory();
         trial = state.trial();
         watchdog = new AckWatchdog(link, context.ackTimeoutMillis());
-        qosMax = link.limits.qosMax();
+        qosMax = history.lacksQos2 ? link.limits.qosMax().min(QoS.AT_LEAST_ONCE) : link.limits.qosMax();
     }
 
     /** Continues with the subscriptions that the remote session has; returns false if it may lack any. */
@@ -128,6 +131,17 @@ public final class RemoteSubscriptions {
         return subscription.overlaps() && link.limits.subscriptionIdsAvailable();
     }
 
+    private QoS requestedQos(SubscriptionPlan.Planned subscription) {
+        Suspect suspect = history.find(subscription.filter());
+        boolean isLowered = lowered.contains(subscription.filter()) || (suspect != null && suspect.lowered);
+        return subscription.qos().min(qosMax).min(isLowered ? QoS.AT_LEAST_ONCE : QoS.EXACTLY_ONCE);
+    }
+
+    /** Returns whether QoS 2 may be why the request fails. Only MQTT 5.0 lets a broker announce its maximum. */
+    private boolean mayLower(SubscriptionPlan.Planned subscription) {
+        return !link.limits.isV5() && requestedQos(subscription) == QoS.EXACTLY_ONCE;
+    }
+
     private void request(List<SubscriptionPlan.Planned> subscriptions) {
         SubscriptionPlan.Planned first = subscriptions.get(0);
         Properties properties = needsIdentifier(first)
@@ -144,8 +158,8 @@ public final class RemoteSubscriptions {
                 ++packetId,
                 properties,
                 subscriptions.stream()
-                        .map(each -> new SubscriptionRequest(
-                                each.filter(), each.qos().min(qosMax), true, true, RETAINED_IF_NEW))
+                        .map(each ->
+                                new SubscriptionRequest(each.filter(), requestedQos(each), true, true, RETAINED_IF_NEW))
                         .toList());
         Runnable send = () -> {
             outstanding = subscriptions;
@@ -171,15 +185,25 @@ public final class RemoteSubscriptions {
         }
         trial.responded();
         long pauseMicros = context.requestPauseMicros();
+        boolean hasQos2 = history.hasGrantedQos2() || response.reasons().contains(ReasonCode.GRANTED_QOS_2);
         for (int i = 0; i < outstanding.size(); i++) {
             String filter = outstanding.get(i).filter();
             ReasonCode reason = response.reasons().get(i);
+            Suspect suspect = history.find(filter);
+            boolean mayLower = !hasQos2 && mayLower(outstanding.get(i));
             history.responded(filter, reason);
             if (!reason.isError()) {
+                if (qos2Ignored || (suspect != null && suspect.lowered)) {
+                    history.lacksQos2 = true;
+                    qosMax = qosMax.min(QoS.AT_LEAST_ONCE);
+                }
                 grant(outstanding.get(i), QoS.of(reason.value()));
+            } else if (mayLower) {
+                lowered.add(filter);
             } else if (isTransient(reason) && attempts.merge(filter, 1, Integer::sum) < ATTEMPTS_MAX) {
                 pauseMicros = RETRY_MICROS;
             } else {
+                history.rejected();
                 reject(filter, BridgeLog.code(reason));
             }
         }
@@ -195,6 +219,8 @@ public final class RemoteSubscriptions {
     private void grant(SubscriptionPlan.Planned subscription, QoS qos) {
         granted.add(subscription.filter());
         missing.remove(subscription.filter());
+        boolean needsQos2 = subscription.qos().min(link.limits.qosMax()) == QoS.EXACTLY_ONCE;
+        history.granted(subscription.filter(), needsQos2 && qos != QoS.EXACTLY_ONCE);
         if (qos.value()
                 < subscription.qos().min(context.settings.limits().qosMax()).value()) {
             context.log.warn(
@@ -222,11 +248,12 @@ public final class RemoteSubscriptions {
         if (!watchdog.check(outstanding.isEmpty() ? null : packetId, nowMillis)) {
             return true;
         }
-        boolean qos2 = outstanding.stream().anyMatch(each -> each.qos().min(qosMax) == QoS.EXACTLY_ONCE);
+        boolean qos2 = outstanding.stream().anyMatch(each -> requestedQos(each) == QoS.EXACTLY_ONCE);
         if (!qos2 || history.hasGrantedQos2()) {
             return false;
         }
         trial.responded();
+        qos2Ignored = true;
         qosMax = QoS.AT_LEAST_ONCE; // AWS IoT Core ignores a SUBSCRIBE with QoS 2
         outstanding = List.of();
         next();
@@ -268,9 +295,7 @@ public final class RemoteSubscriptions {
     /** Notes that the outstanding request may have caused the end of the connection. */
     void failed(Rejections.DisconnectCause blame) {
         if (blame != Rejections.DisconnectCause.NOT_A_MESSAGE) {
-            history.failed(
-                    outstanding.stream().map(SubscriptionPlan.Planned::filter).toList(),
-                    context.loop.monotonicMillis());
+            outstanding.forEach(each -> history.failed(each.filter(), mayLower(each), context.loop.monotonicMillis()));
         }
     }
 

@@ -19,4 +19,16 @@ final class Suspect {
 
     /** How long after its header or last byte a connection closed, if that was a little too late to count. */
     long reactionMillis;
+
+    /** Whether it has failed at QoS 2, and is now tried at QoS 1. */
+    boolean lowered;
+
+    /** Lowers the QoS of further attempts, against which the failures so far are no evidence. */
+    void lower() {
+        lowered = true;
+        failures = 0;
+        interruptions = 0;
+        poison = false;
+        staged = false;
+    }
 }

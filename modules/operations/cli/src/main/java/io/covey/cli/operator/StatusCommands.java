@@ -246,7 +246,10 @@ public final class StatusCommands {
                             .column("QUEUED", BridgeSummary::queued)
                             .column("DROPPED", row -> row.counts().dropped())
                             .column("DEAD LETTERS", BridgeSummary::deadLetters)
-                            .column("STATE", BridgeSummary::state));
+                            .column(
+                                    "STATE",
+                                    bridge -> bridge.state()
+                                            + (bridge.problem().isEmpty() ? "" : ", but " + bridge.problem())));
             return reportMissing(response.value().missing());
         }
     }
