@@ -538,6 +538,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
      */
     public void reportNotPermitted(ClientIdentity client, String action, String topic, String rule) {
         clientLog.notPermitted(client, userNamesHidden, action, topic, rule);
+        history.denied(client, action, topic, () -> ClientLog.withRedactedUser(rule, client, userNamesHidden));
     }
 
     /** Sets the session lookup that the takeover log uses to find a client's current address. */

@@ -1,10 +1,13 @@
 package io.covey.observability;
 
+import io.covey.access.ClientIdentity;
+import io.covey.auth.Tenancy;
 import io.covey.broker.spi.ClientName;
 import io.covey.broker.spi.RevealedName;
 import io.covey.connection.spi.ConnectionEvent;
 import io.covey.protocol.Identity;
 import io.covey.protocol.ReasonCode;
+import io.covey.protocol.topic.Namespace;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -18,6 +21,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -82,6 +86,18 @@ public final class ClientHistory {
 
     /** The queued messages that a client has discarded by connecting with Clean Start, and how long ago. */
     public record Discard(long messages, long ageMillis) {}
+
+    /**
+     * What the ACL has last denied to a connection. A rule is the empty string if none has matched.
+     *
+     * @param publishTopic null if no publish was denied
+     * @param subscribeRule null if no subscription was denied
+     */
+    public record Denials(
+            @Nullable String publishTopic,
+            String publishRule,
+            long publishAgeMillis,
+            @Nullable String subscribeRule) {}
 
     /** A client id with one of its events. */
     public record ClientEvent(String clientId, Event event) {}
@@ -179,6 +195,38 @@ public final class ClientHistory {
                 entry.disconnected(endpoint);
             }
         });
+    }
+
+    /** Records that the ACL has denied a publish or a subscription, if the client is connected to this node. */
+    void denied(ClientIdentity client, String action, String topic, Supplier<String> rule) {
+        String tenant = client.attributes().getOrDefault(Tenancy.TENANT, "");
+        String scoped = Namespace.isValidName(tenant) ? Namespace.of(tenant).id(client.clientId()) : client.clientId();
+        // Without tenants, or for a backend, an attribute of that name is an ordinary one.
+        if (!denied(scoped, action, topic, rule) && !scoped.equals(client.clientId())) {
+            denied(client.clientId(), action, topic, rule);
+        }
+    }
+
+    private boolean denied(String clientId, String action, String topic, Supplier<String> rule) {
+        Stripe stripe = stripe(clientId);
+        synchronized (stripe) {
+            ClientHistoryEntry entry = stripe.connected.get(clientId);
+            if (entry != null && action.equals("publish")) {
+                entry.publishDenied(topic, rule.get(), millis.getAsLong());
+            } else if (entry != null && action.equals("subscribe")) {
+                entry.subscribeDenied(rule.get());
+            }
+            return entry != null;
+        }
+    }
+
+    /** Returns what the ACL has last denied to a client that is connected to this node, or null. */
+    public @Nullable Denials denials(String clientId) {
+        Stripe stripe = stripe(clientId);
+        synchronized (stripe) {
+            ClientHistoryEntry entry = stripe.connected.get(clientId);
+            return entry == null ? null : entry.denials(millis.getAsLong());
+        }
     }
 
     /** Records a connection that was closed before MQTT started. */

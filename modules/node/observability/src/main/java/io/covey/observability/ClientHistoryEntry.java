@@ -1,5 +1,6 @@
 package io.covey.observability;
 
+import io.covey.observability.ClientHistory.Denials;
 import io.covey.observability.ClientHistory.Event;
 import io.covey.observability.ClientHistory.Kind;
 import io.covey.observability.ClientHistory.LastConnection;
@@ -17,6 +18,9 @@ final class ClientHistoryEntry {
     /** Longer reason texts are truncated, since they can contain client-supplied text. */
     static final int WORDS_MAX = 256;
 
+    /** The description of a rule has the path of its file, and may have advice. */
+    private static final int RULE_MAX = 512;
+
     /** The estimated heap size of a client's entry. The next constant estimates an event, including its address. */
     private static final int CLIENT_BYTES = 200;
 
@@ -31,6 +35,9 @@ final class ClientHistoryEntry {
     private @Nullable ClientEndpoint endpoint;
     private long connectedMillis;
     private boolean connected;
+
+    /** Null while the ACL has denied nothing to the current connection. Holds the time of the publish in place of its age. */
+    private @Nullable Denials denials;
 
     private static final class StoredEvent {
         private final Kind kind;
@@ -68,6 +75,7 @@ final class ClientHistoryEntry {
         endpoint = from;
         connectedMillis = nowMillis;
         connected = true;
+        denials = null;
         add(Kind.CONNECTED, "success", CONNECTED, from, nowMillis);
     }
 
@@ -85,7 +93,33 @@ final class ClientHistoryEntry {
     void disconnected(ClientEndpoint from) {
         if (endpoint != null && endpoint.address().equals(from.address())) {
             connected = false;
+            denials = null;
         }
+    }
+
+    void publishDenied(String topic, String rule, long nowMillis) {
+        denials = new Denials(
+                truncate(topic, WORDS_MAX),
+                truncate(rule, RULE_MAX),
+                nowMillis,
+                denials == null ? null : denials.subscribeRule());
+    }
+
+    void subscribeDenied(String rule) {
+        Denials before = denials == null ? new Denials(null, "", 0, null) : denials;
+        denials = new Denials(
+                before.publishTopic(), before.publishRule(), before.publishAgeMillis(), truncate(rule, RULE_MAX));
+    }
+
+    @Nullable
+    Denials denials(long nowMillis) {
+        return denials == null
+                ? null
+                : new Denials(
+                        denials.publishTopic(),
+                        denials.publishRule(),
+                        nowMillis - denials.publishAgeMillis(),
+                        denials.subscribeRule());
     }
 
     void add(Kind kind, String reason, Refusal words, ClientEndpoint from, long nowMillis) {

@@ -8,6 +8,8 @@ import io.covey.connection.spi.ConnectionEvent;
 import io.covey.protocol.Identity;
 import io.covey.protocol.ReasonCode;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Logs refused connections, forced disconnects and ACL denials, with their causes, and optionally every connection. */
 final class ClientLog {
@@ -89,8 +91,17 @@ final class ClientLog {
                 denial,
                 denial + "; clientId=" + quoted(client.clientId()) + user + " address="
                         + client.address() + " topic=" + quoted(topic) + " rule="
-                        + (rule.isEmpty() ? "none" : printable(rule)),
+                        + (rule.isEmpty() ? "none" : printable(withRedactedUser(rule, client, userNameHidden))),
                 now);
+    }
+
+    /** Redacts the client's user name in the description of a rule, whose advice may name it. */
+    static String withRedactedUser(String rule, ClientIdentity client, boolean userNameHidden) {
+        String user = client.userName();
+        String shown = user == null ? "" : Redaction.userName(user, userNameHidden);
+        return user == null || user.isEmpty() || shown.equals(user)
+                ? rule
+                : rule.replaceAll("(?<=[ \"])" + Pattern.quote(user) + "(?=[ \"'])", Matcher.quoteReplacement(shown));
     }
 
     /** Logs a connection that was closed on accept because a limit was reached. */

@@ -36,7 +36,12 @@ public enum ClientMessage {
             "Use another client id, or run `covey client CLIENT-ID --owner USER`. If user names rotate, set auth.session-owner"),
     NO_RULES(
             "no ACL rule applies to the client",
-            "Run `covey users change USER --role ROLE` or `covey acl add RULE`, or set access.allow-without-rules=true"),
+            "Give the client a user with a role (`covey users change USER --role ROLE`, or `covey users add` for a new one), run `covey acl add RULE`, or set access.allow-without-rules=true"),
+    UNKNOWN_USER(
+            "the user is unknown, and no ACL rule applies to anonymous clients",
+            "User names are case-sensitive. Correct the name in the client, or run `covey users add USER --role ROLE`"),
+    BANNED("the client was banned", "`covey ban` lists the bans, and its option --lift removes one"),
+    ACCESS_REVOKED("a change of users or rules revoked the client's access, or the ACL denied its publish", ""),
     NO_SUPPLIED_RULES(
             "the credentials have no ACL rules, but those of others do",
             "Supply rules with its token or account, give its user a role, or set access.allow-without-rules=true"),

@@ -41,6 +41,7 @@ public enum ExternalCause {
     HTTP_DENIED_STATUS("the authentication service (auth.http.url) denied the client with status {status}"),
     HTTP_UNAVAILABLE("the authentication service (auth.http.url) is unavailable: {detail}"),
     ACL_UNAVAILABLE("the authorization service (access.http.url) did not return the client's rules"),
+    RULES_NOT_STORED("the cluster cannot store that authentication supplies ACL rules"),
     SCRAM_MALFORMED("the Authentication Data is not a SCRAM message"),
     SCRAM_CHANNEL_BINDING("SCRAM with channel binding is not supported"),
     AUTHENTICATION_BUSY("too many clients are waiting for authentication"),

@@ -6,6 +6,7 @@ import io.covey.protocol.ReasonCode;
 import io.covey.protocol.topic.TopicFilters;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +25,11 @@ record Refusal(String why, String remedy) {
             ClientMessage.AUTHENTICATION_TIMEOUT,
             ClientMessage.SESSION_OF_OTHER_USER,
             ClientMessage.NO_RULES,
+            ClientMessage.UNKNOWN_USER,
             ClientMessage.NO_SUPPLIED_RULES);
+
+    /** The start of the cause that names what is banned, and the operator's reason. */
+    private static final Pattern BAN = Pattern.compile("the [a-z ]+ is banned");
 
     /** Explains a failure. Returns null for an event that is not logged, such as a normal disconnect. */
     static @Nullable Refusal of(ConnectionEvent event, ReasonCode reason, String detail) {
@@ -48,7 +53,11 @@ record Refusal(String why, String remedy) {
                 .filter(known -> known.cause().equals(cause))
                 .findFirst()
                 .map(known -> known.refusal())
-                .orElseGet(() -> new Refusal(cause, ""));
+                .orElseGet(() -> new Refusal(
+                        cause,
+                        BAN.matcher(cause).lookingAt()
+                                ? ClientMessage.BANNED.refusal().remedy()
+                                : ""));
     }
 
     private static ClientMessage subscription(ReasonCode reason, String filter) {
@@ -79,6 +88,8 @@ record Refusal(String why, String remedy) {
             case USE_ANOTHER_SERVER -> ClientMessage.REBALANCED.refusal();
             case SERVER_BUSY, SERVER_UNAVAILABLE -> ClientMessage.NODE_ISOLATED.refusal();
             case ADMINISTRATIVE_ACTION -> ClientMessage.KICKED.refusal();
+            case BANNED -> ClientMessage.BANNED.refusal();
+            case NOT_AUTHORIZED -> ClientMessage.ACCESS_REVOKED.refusal();
             case MAXIMUM_CONNECT_TIME -> ClientMessage.CREDENTIALS_EXPIRED.refusal();
             default -> ClientMessage.CLOSED.refusal(code(reason));
         };

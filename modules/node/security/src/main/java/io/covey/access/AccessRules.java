@@ -392,12 +392,7 @@ public final class AccessRules implements AccessControl {
         } catch (ConfigurationException error) {
             throw new UnusableFileException(String.valueOf(error.getMessage()));
         }
-        boolean fromMosquittoFile = lines.stream()
-                .map(TextFile::strip)
-                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
-                .limit(1)
-                .anyMatch(MosquittoRules::isLine);
-        return new Rules(all, fromMosquittoFile, AclFileListing.of(file, lines));
+        return new Rules(all, AclSyntax.of(lines) == AclSyntax.MOSQUITTO, AclFileListing.of(file, lines));
     }
 
     /**
@@ -405,18 +400,16 @@ public final class AccessRules implements AccessControl {
      * rule determines the format.
      */
     static List<Rule> rulesOf(List<String> lines, String file) {
+        AclSyntax syntax = AclSyntax.of(lines);
+        if (syntax != AclSyntax.COVEY) {
+            return syntax == AclSyntax.MOSQUITTO ? MosquittoRules.read(lines, file) : EmqxRules.read(lines, file);
+        }
         List<Rule> own = new ArrayList<>();
         RuleLocation begin = RuleLocation.line(file, 0);
         for (int i = 0; i < lines.size(); i++) {
             String line = TextFile.strip(lines.get(i));
             if (line.isEmpty() || line.startsWith("#")) {
                 continue;
-            }
-            if (own.isEmpty() && MosquittoRules.isLine(line)) {
-                return MosquittoRules.read(lines, file);
-            }
-            if (own.isEmpty() && EmqxRules.isLine(line)) {
-                return EmqxRules.read(lines, file);
             }
             if (!RuleParser.isLine(
                     line)) { // do not quote the line: the key may point to a file with secrets by mistake

@@ -10,7 +10,7 @@ import java.util.List;
  * @param lines the first {@link #LINES_MAX} lines
  * @param total the number of all lines
  */
-public record AclFileListing(String path, List<Line> lines, int total) {
+public record AclFileListing(String path, AclSyntax syntax, List<Line> lines, int total) {
     /** A file may have a million rules, whose text is not kept a second time. */
     public static final int LINES_MAX = 1_000;
 
@@ -26,6 +26,6 @@ public record AclFileListing(String path, List<Line> lines, int total) {
                 lines.add(new Line(i + 1, text));
             }
         }
-        return new AclFileListing(path, List.copyOf(lines), total);
+        return new AclFileListing(path, AclSyntax.of(all), List.copyOf(lines), total);
     }
 }

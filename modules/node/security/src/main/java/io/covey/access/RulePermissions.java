@@ -218,9 +218,9 @@ final class RulePermissions implements Permissions {
                 client,
                 "subscribe",
                 group,
-                "none, and the group is declared or belongs to another user; add the rule 'allow "
-                        + (client.userName() == null ? "client CLIENT-ID" : "user " + client.userName())
-                        + " subscribe $share/" + Namespace.shareName(group) + "/#'");
+                "none, and the group is declared or belongs to another user; "
+                        + AclSyntax.groupAdvice(
+                                rules.listing, client.userName(), client.clientId(), Namespace.shareName(group)));
     }
 
     @Override

@@ -18,6 +18,7 @@ import io.covey.config.AuthKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.ConfigurationLoader;
+import io.covey.config.ListenerKeys;
 import io.covey.config.ManagementKeys;
 import io.covey.connection.spi.AuthenticationStep;
 import io.covey.connection.spi.Credential;
@@ -204,7 +205,40 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
                         : "the listener now requires authentication");
     }
 
-    /** Returns whether a client can connect to any listener without credentials. */
+    /** Returns whether a client without credentials can connect to any listener. */
+    public boolean admitsAnonymous() {
+        return configuration().listeners().stream().anyMatch(listener -> admitsAnonymous(listener.name()));
+    }
+
+    /** Returns whether a client without credentials passes a listener's TLS, authentication, tenancy and need for rules. */
+    public boolean admitsAnonymous(String listener) {
+        return allowsAnonymous(listener)
+                && !requiresCertificate(listener)
+                && tenancy.admitsAnonymous(listener)
+                && !refusesWithoutRules(listener, "");
+    }
+
+    /** Returns whether every listener refuses a user who has neither a role nor rules. */
+    public boolean refusesUsersWithoutRules() {
+        return configuration().listeners().stream()
+                .allMatch(listener -> refusesWithoutRules(listener.name(), PasswordFileAuthProvider.STORED));
+    }
+
+    /** @param method the empty string for an anonymous client */
+    public boolean refusesWithoutRules(String listener, String method) {
+        return access.ofListener(listener).refusal(new ClientIdentity("", null, "", Map.of()), listener, method)
+                != null;
+    }
+
+    private boolean requiresCertificate(String listener) {
+        Configuration now = configuration();
+        return now.get(ListenerKeys.CLIENT_CERTIFICATES.named(listener)).equals("required")
+                && (!now.get(ListenerKeys.CLIENT_CA_FILE.named(listener)).isEmpty()
+                        || !now.get(ListenerKeys.CERTIFICATE_IDENTITY.named(listener))
+                                .equals("none"));
+    }
+
+    /** Returns whether the authentication of any listener accepts a client without credentials. */
     public boolean allowsAnonymous() {
         return providers.listenerPolicies().stream().anyMatch(policy -> policy.anonymous() != AnonymousAccess.NONE);
     }
@@ -213,7 +247,7 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
         return providers.isOpen() && !accounts.hasPasswords();
     }
 
-    /** Returns whether a client can connect to a listener without credentials. */
+    /** Returns whether a listener's authentication accepts a client without credentials. */
     public boolean allowsAnonymous(String listener) {
         return providers.policy(listener).anonymous() != AnonymousAccess.NONE;
     }

@@ -213,8 +213,14 @@ final class ClientAdmission {
         return policy.userNameIsClientId() && !isUnchecked && !client.clientId().equals(client.userName());
     }
 
-    /** Describes a client's ban or suspension, or returns null. A ban without a prefix applies in all tenants. */
+    /** Describes a client's ban or suspension, or returns null. */
     private @Nullable String ban(Verified client) {
+        String ban = listedBan(client);
+        return ban == null ? tenancy.revocation(client.namespace, client.subject.userName()) : ban;
+    }
+
+    /** Describes a client's ban, or returns null. A ban without a prefix applies in all tenants. */
+    private @Nullable String listedBan(Verified client) {
         ClientIdentity subject = client.subject;
         Namespace namespace = client.namespace;
         String ban = accounts.ban(subject.clientId(), client.banName, subject.address());
@@ -222,7 +228,7 @@ final class ClientAdmission {
             String user = client.banName == null ? null : namespace.id(client.banName);
             ban = accounts.ban(namespace.id(subject.clientId()), user, subject.address());
         }
-        return ban == null ? tenancy.revocation(namespace, subject.userName()) : ban;
+        return ban;
     }
 
     private void afterRulesRecorded(
@@ -357,7 +363,10 @@ final class ClientAdmission {
 
         @Nullable
         String lackOfRules() {
-            return access.ofListener(listener).refusal(client.subject, listener, method);
+            String refusal = access.ofListener(listener).refusal(client.subject, listener, method);
+            return refusal != null && provider == null && claimedUser != null
+                    ? "the user is unknown, and no ACL rule applies to anonymous clients"
+                    : refusal;
         }
 
         @Nullable
@@ -381,6 +390,11 @@ final class ClientAdmission {
             }
             String noRules = lackOfRules();
             return noRules == null || isOutdated() ? null : noRules; // the user may just have got its first rules
+        }
+
+        @Override
+        public boolean isBanned() {
+            return listedBan(client) != null || (certificate != null && accounts.ban(certificate) != null);
         }
 
         @Override

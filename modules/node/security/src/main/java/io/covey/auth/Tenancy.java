@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /** Decides which tenant an authenticated client belongs to [tenant isolation]. Thread-safe. */
 public final class Tenancy {
     /** The attribute in which ACL rules and sinks find a client's tenant. */
-    static final String TENANT = "tenant";
+    public static final String TENANT = "tenant";
 
     /** The attribute in which an import stores the namespace that EMQX gives a client as {@code tns}. */
     private static final String IMPORTED = "namespace";
@@ -187,6 +187,12 @@ public final class Tenancy {
                     + ofListener(listener).tenant());
         }
         return named.isEmpty() ? withoutTenant(client, listener) : agreed(named);
+    }
+
+    /** Returns whether {@link #assign} accepts a client of a listener that has no user and no attributes. */
+    boolean admitsAnonymous(String listener) {
+        return !isEnabled()
+                || (ofListener(listener).isTenant() ? !listeners.membersOnly.contains(listener) : !required);
     }
 
     /** Returns whether this value of {@code tenancy.attribute} makes the namespaces of imported users their tenants. */

@@ -3,6 +3,7 @@ package io.covey.api;
 import io.covey.api.binding.Default;
 import io.covey.api.binding.Doc;
 import io.covey.api.binding.Endpoint;
+import io.covey.api.binding.OmitIfNull;
 import io.covey.api.binding.OneOf;
 import io.covey.api.binding.Range;
 import java.util.List;
@@ -95,5 +96,11 @@ public final class AclApi {
             List<String> oppositeOn,
 
             @Doc("the configured keys whose per-client rules were not evaluated, and may change the result")
-            List<String> notEvaluated) {}
+            List<String> notEvaluated,
+
+            @Doc("why no client can connect as the tested one, whatever the rules decide")
+            @OneOf({"anonymous", "unknown_user", "no_rules"})
+            @OmitIfNull
+            @Nullable
+            String cannotConnect) {}
 }

@@ -120,7 +120,11 @@ public final class UsersApi {
             String next,
 
             @Doc("whether clients can connect without credentials")
-            boolean anonymousAllowed) {}
+            boolean anonymousAllowed,
+
+            @Doc(
+                    "whether every listener refuses a user without a role or rules, unless its authentication supplies rules")
+            boolean refusesWithoutRules) {}
 
     /** An element of {@link UserList#entries}. */
     public record User(
@@ -250,7 +254,10 @@ public final class UsersApi {
             List<String> methods,
 
             @Doc("whether clients can connect without credentials")
-            boolean anonymousAllowed) {}
+            boolean anonymousAllowed,
+
+            @Doc("whether authentication accepts such clients, but they are refused because no ACL rule applies")
+            boolean anonymousLacksRules) {}
 
     /** The response of {@link #LIST_ROLES}. */
     public record RoleList(List<Role> roles) {}

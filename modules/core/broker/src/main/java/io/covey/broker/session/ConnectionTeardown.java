@@ -36,6 +36,7 @@ public final class ConnectionTeardown {
     /** Whether the CloseSession command is in flight. */
     private boolean reporting;
 
+    private boolean isBanned;
     private boolean completed;
     private PendingChannelDelivery channelled = PendingChannelDelivery.UNKNOWN;
 
@@ -82,12 +83,19 @@ public final class ConnectionTeardown {
     void close(DisconnectInfo end, ReasonCode closeReason, boolean hasWill) {
         closing = end;
         reason = closeReason;
-        recorded = connection.endRecord(closeReason);
+        // DISCONNECT has no reason code for a ban.
+        isBanned = closeReason == ReasonCode.NOT_AUTHORIZED
+                && connection.credential().isBanned();
+        recorded = connection.endRecord(reportedReason());
         if (end.expirySeconds() >= 0 || hasWill && !end.publishWill()) {
             // The client's DISCONNECT changed the session expiry or discarded the will. Report that immediately, so
             // that the next connection sees it.
             close();
         }
+    }
+
+    private ReasonCode reportedReason() {
+        return isBanned ? ReasonCode.BANNED : reason;
     }
 
     private void close() {
@@ -99,7 +107,7 @@ public final class ConnectionTeardown {
                     end.expirySeconds(),
                     end.publishWill(),
                     end.lastSentSequence(),
-                    eventReports.disconnecting(connection, reason),
+                    eventReports.disconnecting(connection, reportedReason()),
                     recorded);
             closing = null;
             reporting = true;

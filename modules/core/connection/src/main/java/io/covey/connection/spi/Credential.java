@@ -17,6 +17,11 @@ public interface Credential {
     @Nullable
     String revocation();
 
+    /** Returns whether a ban applies to the client. Must not block. */
+    default boolean isBanned() {
+        return false;
+    }
+
     /** Returns whether the client's rules or attributes have changed, so that it needs a renewal. Must not block. */
     default boolean isOutdated() {
         return false;

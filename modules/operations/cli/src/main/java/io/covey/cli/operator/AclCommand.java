@@ -208,6 +208,13 @@ public final class AclCommand extends AdminCommand {
         String reason = rule.isEmpty() ? (allowed ? ": there are no rules" : ": no rule matches") : " by " + rule;
         String verdict = ban == null ? (allowed ? "allowed" : "denied") + reason : "denied: " + ban;
         print(response, verdict);
+        switch (response.value().cannotConnect()) {
+            case "anonymous" -> System.err.println("covey: anonymous clients cannot connect; name a user with --user");
+            case "unknown_user" ->
+                System.err.println("covey: the user does not exist, so no client can authenticate as it");
+            case "no_rules" -> System.err.println("covey: the user has no role or rules, so its clients are refused");
+            case null, default -> {}
+        }
         response.value()
                 .oppositeOn()
                 .forEach(name -> System.err.println("covey: " + (allowed ? "denied" : "allowed") + " on the listener '"

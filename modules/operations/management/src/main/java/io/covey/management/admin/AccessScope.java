@@ -154,7 +154,7 @@ final class AccessScope {
                     + " certificate or a JWT; `covey ban user` prevents that");
             warnings.addAll(widening);
         }
-        if (chain.allowsAnonymous() && !chain.access().refusesWithoutRules()) {
+        if (chain.admitsAnonymous()) {
             warnings.add("the clients of '" + user + "' can still connect anonymously; see auth.allow-anonymous");
         }
         return warnings;

@@ -12,6 +12,8 @@ import io.covey.api.AclApi.AclFile;
 import io.covey.api.AclApi.AclLine;
 import io.covey.api.AclApi.AclQuery;
 import io.covey.auth.AuthenticatorChain;
+import io.covey.auth.password.ClusterAccounts;
+import io.covey.auth.password.PasswordFileAuthProvider;
 import io.covey.config.AccessKeys;
 import io.covey.config.AuthKeys;
 import io.covey.config.Configuration;
@@ -152,7 +154,29 @@ public final class AclRoutes implements Routes {
                 result.rule(),
                 state.ban(client.clientId(), query.user(), client.address()),
                 opposite,
-                perClientRuleSources());
+                perClientRuleSources(),
+                cannotConnect(query, client));
+    }
+
+    private @Nullable String cannotConnect(AclQuery query, ClientIdentity client) {
+        String listener = listener(query.listener());
+        String user = query.user();
+        if (user == null) {
+            return (listener.isEmpty() ? chain.admitsAnonymous() : chain.admitsAnonymous(listener))
+                    ? null
+                    : "anonymous";
+        }
+        AccessScope scope = new AccessScope(chain, state.users());
+        boolean isKnown = Stream.of(user, Objects.requireNonNullElse(client.userName(), user))
+                .anyMatch(name -> state.user(name) instanceof ClusterAccounts.User stored
+                        ? !stored.isDeleted()
+                        : scope.fileOf(name).has(name));
+        if (!isKnown && !scope.hasExternalUsers()) {
+            return "unknown_user";
+        }
+        boolean lacksRules =
+                chain.access().ofListener(listener).refusal(client, listener, PasswordFileAuthProvider.STORED) != null;
+        return lacksRules && perClientRuleSources().isEmpty() ? "no_rules" : null;
     }
 
     /** Returns the configured keys that can supply rules when a client connects. The test has no credentials for them. */

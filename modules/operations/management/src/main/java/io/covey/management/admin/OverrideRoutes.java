@@ -3,6 +3,7 @@ package io.covey.management.admin;
 import io.covey.access.AccessControl;
 import io.covey.access.AccessRules;
 import io.covey.access.AclHistory;
+import io.covey.access.AclSyntax;
 import io.covey.access.ClientIdentity;
 import io.covey.admin.AccessWidening;
 import io.covey.admin.Overrides;
@@ -40,6 +41,7 @@ import io.covey.management.http.RequestBodies;
 import io.covey.management.http.Responses;
 import io.covey.management.http.Routes;
 import io.covey.protocol.QoS;
+import io.covey.protocol.topic.Namespace;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.util.HashSet;
@@ -51,6 +53,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The routes that set and reset runtime overrides of configuration keys, and export and import the administrative state. */
 public final class OverrideRoutes implements Routes {
@@ -116,11 +119,19 @@ public final class OverrideRoutes implements Routes {
         }
     }
 
+    /** Describes the rule that each worker of a declared group needs, or returns null if none does. */
+    public @Nullable String adviceForGroup(String filter) {
+        return needsRuleForGroup(filter)
+                ? AclSyntax.groupAdvice(requests.state.access().listing(), "WORKER", "", Namespace.shareName(filter))
+                : null;
+    }
+
     /** Returns whether an ACL applies to any client, and no rule admits every client to a declared group. */
-    public boolean needsRuleForGroup(String filter) {
+    private boolean needsRuleForGroup(String filter) {
         AccessControl access = requests.state.access();
         if (!access.hasNodeWideRules()) {
-            return requests.state.aclHistory().hasHadRules(AclHistory.ALL_CLIENTS);
+            return requests.state.aclHistory().hasHadRules(AclHistory.ALL_CLIENTS)
+                    || requests.state.aclHistory().hasHadRules(AclHistory.SUPPLIED);
         }
         ClientIdentity anyone = new ClientIdentity("", null, "", Map.of());
         AccessRules.CheckResult check = access.test(anyone, false, filter, QoS.AT_LEAST_ONCE, false);

@@ -89,7 +89,11 @@ public final class UserRoutes implements Routes {
         return new AuthenticationChains(
                 chain.configuration().listeners().stream()
                         .map(Configuration.Listener::name)
-                        .map(name -> new ListenerChain(name, chain.methods(name), chain.allowsAnonymous(name)))
+                        .map(name -> new ListenerChain(
+                                name,
+                                chain.methods(name),
+                                chain.admitsAnonymous(name),
+                                chain.allowsAnonymous(name) && chain.refusesWithoutRules(name, "")))
                         .toList(),
                 chain.methodsAfterStoredUsers());
     }
@@ -137,7 +141,8 @@ public final class UserRoutes implements Routes {
                 page,
                 searches ? matching : users.count() + inFiles.size(),
                 next,
-                chain.allowsAnonymous());
+                chain.admitsAnonymous(),
+                chain.refusesUsersWithoutRules());
     }
 
     private User view(Users.Entry user) {
@@ -201,7 +206,7 @@ public final class UserRoutes implements Routes {
                     Users.Entry before = describe(request.user(), condition);
                     EntityTags.requireAbsent(createsOnly && before.exists(), "the user '" + request.user() + "'");
                     save(before, fields, notes);
-                    return chain.allowsAnonymous();
+                    return chain.admitsAnonymous();
                 },
                 UserSaved::new);
     }

@@ -67,6 +67,9 @@ final class ClientDiagnostics {
     /** What the client's Clean Start last discarded, or null. */
     ClientHistory.@Nullable Discard discard;
 
+    /** What the ACL has last denied to the client's connection, or null. */
+    ClientHistory.@Nullable Denials denials;
+
     /** A known client id with a similar spelling, or the empty string. */
     String near = "";
 

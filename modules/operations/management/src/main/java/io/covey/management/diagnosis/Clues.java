@@ -34,7 +34,8 @@ record Clues(
         @Nullable String waitingWill,
         List<Wait> waits,
         List<String> fullReaders,
-        @Nullable String blocked) {
+        @Nullable String blocked,
+        ClientHistory.@Nullable Denials denials) {
     /** A message that waits. Its reason is text, because another release may know other reasons. */
     record Wait(String topic, String reason, String description, String remedy, String quota, long ageMillis) {
         static Wait of(WaitingPublish publish) {
@@ -57,7 +58,8 @@ record Clues(
             ClientHistory.@Nullable Discard discard,
             Map<String, Long> recentDrops,
             Map<String, List<String>> rejectedKinds,
-            List<TopicDiagnostics> shards) {
+            List<TopicDiagnostics> shards,
+            ClientHistory.@Nullable Denials denials) {
         Optional<TopicDiagnostics> connection =
                 shards.stream().filter(TopicDiagnostics::hasConnection).findAny();
         return new Clues(
@@ -90,6 +92,7 @@ record Clues(
                         .map(ClientWaits::blocked)
                         .filter(cause -> !cause.isEmpty())
                         .findFirst()
-                        .orElse(null));
+                        .orElse(null),
+                denials);
     }
 }

@@ -1,5 +1,6 @@
 package io.covey.management.diagnosis;
 
+import io.covey.api.DiagnosisApi.EventDetails;
 import io.covey.api.DiagnosisApi.Explanation;
 import io.covey.api.DiagnosisApi.HistoryEvent;
 import io.covey.broker.link.LiveConnection;
@@ -17,6 +18,7 @@ import io.covey.bucket.model.seen.LastConnection;
 import io.covey.observability.ClientMessage;
 import io.covey.observability.DisconnectCauses;
 import io.covey.protocol.QoS;
+import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.Subscription;
 import java.time.Duration;
@@ -24,6 +26,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Diagnoses from the collected facts why a client cannot connect, or receives messages late or not at all. */
@@ -78,6 +81,9 @@ final class Diagnosis {
             if (facts.topic != null && isSubscriptionsKnown(session)) {
                 explainTopic(session);
             }
+        }
+        AclFindings.add(facts, findings);
+        if (session != null) {
             explainHealthy(session);
         }
         if (facts.topic != null) {
@@ -128,6 +134,7 @@ final class Diagnosis {
             addRefusal();
         }
         PublisherFindings.add(facts, findings);
+        AclFindings.add(facts, findings);
         DropFindings.addRecentDrops(facts, findings);
         return findings.conclude();
     }
@@ -166,11 +173,17 @@ final class Diagnosis {
     private boolean addRefusal() {
         HistoryEvent newest = facts.events.isEmpty() ? null : facts.events.get(0);
         boolean refused = newest != null && newest.details().event().equals("refused");
-        if (newest == null || !refused && !newest.details().event().equals("violation")) {
+        if (newest == null
+                || !refused && !newest.details().event().equals("violation") && !isRevocation(newest.details())) {
             return false;
         }
         addRejection(refused ? Finding.REFUSED : Finding.BROKE_PROTOCOL, newest);
         return true;
+    }
+
+    /** Returns whether a node has closed the connection because of a ban, or another change of the client's access. */
+    private static boolean isRevocation(EventDetails event) {
+        return event.event().equals("disconnected") && event.reason().equals("not_authorized");
     }
 
     private void addRejection(Finding finding, HistoryEvent event) {
@@ -361,11 +374,11 @@ final class Diagnosis {
             addDrops(Finding.DENIED, drops(live, DropReason.NOT_AUTHORIZED));
         }
         addDrops(Finding.SLOW_READER, drops(live, DropReason.SLOW_READER));
+        if (facts.topic == null) {
+            addRefusedSubscription();
+        }
         if (facts.topic == null && live != null && session.subscriptions().isEmpty()) {
-            addRefusedSubscription();
             add(Finding.NOT_SUBSCRIBED);
-        } else if (facts.topic == null && !facts.rejectedKinds.isEmpty()) {
-            addRefusedSubscription();
         }
     }
 
@@ -480,10 +493,18 @@ final class Diagnosis {
         }
     }
 
-    /** Returns the latest subscription rejection since the client last connected, or null. */
+    /** Returns the latest subscription rejection since the client last connected, unless a retry has succeeded. */
     private @Nullable HistoryEvent refusedSubscription() {
         HistoryEvent newest = newest("connected", "subscriptionRefused");
-        return newest != null && newest.details().event().equals("subscriptionRefused") ? newest : null;
+        if (newest == null || !newest.details().event().equals("subscriptionRefused")) {
+            return null;
+        }
+        String rejected = newest.details().messageValues().get("filter");
+        boolean isGranted = facts.session != null
+                && facts.session.subscriptions().stream()
+                        .flatMap(each -> Stream.of(each.filter(), Namespace.local(each.filter())))
+                        .anyMatch(filter -> ("'" + filter + "'").equals(rejected));
+        return isGranted ? null : newest;
     }
 
     private void explainGroup(String filter, GroupReport group) {

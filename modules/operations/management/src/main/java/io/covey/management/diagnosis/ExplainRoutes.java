@@ -391,6 +391,7 @@ public final class ExplainRoutes implements Routes {
                 facts.discard = discard;
             }
             facts.rejectedKinds.putAll(clue.rejectedKinds());
+            facts.denials = clue.denials() == null ? facts.denials : clue.denials();
             facts.published |= clue.published();
             facts.waitingWill = clue.waitingWill() == null ? facts.waitingWill : clue.waitingWill();
             facts.publishWaits.addAll(clue.waits());
@@ -469,24 +470,38 @@ public final class ExplainRoutes implements Routes {
     }
 
     private void diagnoseTopic(ClueRequest asked, List<ClientWaits> waits, Consumer<Clues> answer) {
-        int takeovers = metrics.recentTakeovers(asked.client());
-        ClientHistory.Discard discard = metrics.discardedByCleanStart(asked.client());
         List<TopicDiagnostics> shards = new ArrayList<>();
         Node node = broker.serving();
+        Context own = vertx.getOrCreateContext();
+        Runnable respond = () -> AclFindings.find(
+                node,
+                broker.shards(),
+                metrics.history(),
+                asked.client(),
+                denials -> own.runOnContext(back -> answer.accept(clues(asked.client(), waits, shards, denials))));
         if (asked.topic() == null || node == null) {
-            answer.accept(Clues.of(waits, takeovers, discard, load.recentDrops(), rejectedKinds(), shards));
+            respond.run();
             return;
         }
-        Context own = vertx.getOrCreateContext();
         node.diagnoseTopic(
                 asked.client(),
                 asked.topic(),
                 clue -> own.runOnContext(back -> {
                     shards.add(clue);
                     if (shards.size() == broker.shards()) {
-                        answer.accept(Clues.of(waits, takeovers, discard, load.recentDrops(), rejectedKinds(), shards));
+                        respond.run();
                     }
                 }));
+    }
+
+    private Clues clues(
+            String client,
+            List<ClientWaits> waits,
+            List<TopicDiagnostics> shards,
+            ClientHistory.@Nullable Denials denials) {
+        ClientHistory.Discard discard = metrics.discardedByCleanStart(client);
+        return Clues.of(
+                waits, metrics.recentTakeovers(client), discard, load.recentDrops(), rejectedKinds(), shards, denials);
     }
 
     /** Returns what this node rejects for lack of memory under its name, or an empty map. */

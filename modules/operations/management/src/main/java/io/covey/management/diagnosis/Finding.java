@@ -9,6 +9,14 @@ import java.util.Map;
  * lower-case names and the placeholders are part of the REST API, and the dashboard's message ids depend on them.
  */
 public enum Finding {
+    // Only together with a denial, whose own advice would be a rule for a user that does not exist.
+    UNKNOWN_USER(
+            Result.PROBLEM,
+            "{client} sent the user name {user}, but Covey knows no such user. The ACL treats it as an anonymous client,"
+                    + " and denies it access.",
+            "Correct the user name in the client, or create the user with covey users add. Rules for that name apply only"
+                    + " after that."),
+
     // Only if the request has a payload, which is then its subject.
     PUBLISH_FORBIDDEN(
             Result.PROBLEM,
@@ -77,6 +85,10 @@ public enum Finding {
             Result.PROBLEM,
             "A subscription of {client} was rejected at {at}: {why}. Occurrences: {times}.",
             "{remedy}."),
+    PUBLISH_DENIED(
+            Result.PROBLEM,
+            "The ACL denied a publish of {client} to {deniedTopic} {seconds} s ago: {rule}.",
+            "Allow the client to publish to the topic in the ACL."),
     BRIDGE_DOWN(
             Result.PROBLEM,
             "{client} is a bridge that is not connected to its remote broker. Queued messages: {waiting}.",
@@ -331,6 +343,7 @@ public enum Finding {
     PUBLISH_ACL_UNKNOWN(Result.UNKNOWN, "{client} is not connected, so its ACL was not checked."),
     ACL_AS_USER(Result.INFO, "{client} is not connected, so the ACL was checked for its last user, {user}."),
     ACL_AS_ANONYMOUS(Result.INFO, "{client} is not connected, so the ACL was checked for an anonymous client."),
+    DECIDING_RULE(Result.INFO, "The ACL rule that denied the subscription: {rule}."),
     MAY_RECEIVE(Result.OK, "The ACL allows the client to receive the topic."),
     PUBLISHED(Result.OK, "Messages were published to {topic}."),
     RETAINED(

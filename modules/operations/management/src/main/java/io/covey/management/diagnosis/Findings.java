@@ -28,6 +28,10 @@ final class Findings {
         return all.stream().anyMatch(found -> found.finding.isVerdict());
     }
 
+    boolean has(Finding finding) {
+        return all.stream().anyMatch(found -> found.finding == finding);
+    }
+
     /** Adds as whom the ACL of an offline client was checked, or that it was not. */
     void addOfflineAcl() {
         String user = facts.checkedAs;

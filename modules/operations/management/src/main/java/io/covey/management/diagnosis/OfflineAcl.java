@@ -81,12 +81,17 @@ final class OfflineAcl {
         ConnectionOrigin stored = facts.last == null ? null : facts.last.origin();
         // The rules of a client with a certificate may depend on its subject, which is not stored.
         if (stored != null && stored.certificate() == null) {
-            return lastContact(facts, userName(stored.user(), owner), stored.address(), stored.listener());
+            return lastContact(
+                    facts, userName(stored.authMethod(), stored.user(), owner), stored.address(), stored.listener());
         }
         if (connected == null) {
             return owner == null ? null : new LastContact(new ClientIdentity(facts.client, owner, "", Map.of()), "");
         }
-        return lastContact(facts, userName(connected.user(), owner), connected.address(), connected.listener());
+        return lastContact(
+                facts,
+                userName(connected.authMethod(), connected.user(), owner),
+                connected.address(),
+                connected.listener());
     }
 
     private static @Nullable LastContact lastContact(
@@ -99,8 +104,14 @@ final class OfflineAcl {
                 new ClientIdentity(facts.client, user.isEmpty() ? null : user, host, Map.of()), listener);
     }
 
-    /** Returns the user of the history, or the session's owner, if any, where the history has redacted or truncated it. */
-    static @Nullable String userName(String inHistory, @Nullable String owner) {
+    /**
+     * Returns the user of the history, or the session's owner, if any, where the history has redacted or truncated it. A name
+     * that no method has verified is only a claim, and the client is anonymous.
+     */
+    static @Nullable String userName(String method, String inHistory, @Nullable String owner) {
+        if (method.isEmpty()) {
+            return "";
+        }
         return inHistory.contains(Redaction.REDACTED) || inHistory.endsWith("...") ? owner : inHistory;
     }
 

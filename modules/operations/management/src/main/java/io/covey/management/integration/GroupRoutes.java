@@ -212,13 +212,13 @@ public final class GroupRoutes implements Routes {
                                     .filter(messages -> messages > 0)
                                     .forEach(messages ->
                                             warnings.add("the history of " + messages + " messages was deleted"));
-                            if (settings != null
-                                    && settings.needsRuleForGroup(Namespace.local(filter))
+                            String advice = settings == null ? null : settings.adviceForGroup(Namespace.local(filter));
+                            if (advice != null
                                     && before.stream()
                                             .noneMatch(each -> each.filter().equals(filter))) {
                                 warnings.add(
-                                        "no ACL rule admits all clients to the group; each worker needs one such as 'allow user WORKER subscribe $share/"
-                                                + Namespace.shareName(filter) + "/#', besides one for its topics");
+                                        "no ACL rule admits all clients to the group; each worker needs one, besides one for its topics: "
+                                                + advice);
                             }
                             reply.send(new GroupDeclared(
                                     Namespace.local(filter),

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class CluesTest {
     @Test
     void readsTheResponsesOfOtherReleases() {
-        Clues clues = Clues.of(List.of(), 2, null, Map.of(), Map.of(), List.of());
+        Clues clues = Clues.of(List.of(), 2, null, Map.of(), Map.of(), List.of(), null);
         JsonObject json = ApiJson.toJson(clues).put("addedLater", 1);
 
         assertThat(json.remove("sent")).isNotNull();

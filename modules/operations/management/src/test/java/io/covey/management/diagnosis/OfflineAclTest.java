@@ -12,13 +12,18 @@ class OfflineAclTest {
     @ParameterizedTest
     @ValueSource(strings = {"[redacted]", "meter?token=[redacted]", "a-long-name..."})
     void anAlteredNameOfTheHistoryIsNeverEvaluated(String inHistory) {
-        assertThat(OfflineAcl.userName(inHistory, "ann")).isEqualTo("ann");
-        assertThat(OfflineAcl.userName(inHistory, null)).isNull();
+        assertThat(OfflineAcl.userName("jwt", inHistory, "ann")).isEqualTo("ann");
+        assertThat(OfflineAcl.userName("jwt", inHistory, null)).isNull();
     }
 
     @Test
     void anIntactNameTakesPrecedenceOverTheOwner() {
-        assertThat(OfflineAcl.userName("ben", "ann")).isEqualTo("ben");
-        assertThat(OfflineAcl.userName("", "ann")).isEmpty();
+        assertThat(OfflineAcl.userName("jwt", "ben", "ann")).isEqualTo("ben");
+        assertThat(OfflineAcl.userName("jwt", "", "ann")).isEmpty();
+    }
+
+    @Test
+    void anUnverifiedNameIsAnonymous() {
+        assertThat(OfflineAcl.userName("", "ben", null)).isEmpty();
     }
 }

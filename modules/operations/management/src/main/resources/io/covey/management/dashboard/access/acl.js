@@ -12,6 +12,9 @@ import {Reset} from '../configuration/configuration.js';
 
 const KEY = 'access.rules';
 
+/** @type {Record<string, unknown>} */
+const CANNOT_CONNECT = {anonymous: t('acl.anonymousRefused'), unknown_user: t('acl.unknownUser'), no_rules: t('acl.userRefused')};
+
 /** @param {{acl: Acl, done: () => void}} properties */
 function Edit({acl, done}) {
   /** @typedef {Record<string, string>} Fields */
@@ -24,12 +27,13 @@ function Edit({acl, done}) {
     ${acl.overridden && html`<${Reset} setting=${{key: KEY}} done=${done} />`}</div>`;
 }
 
-/** @param {{result: {allowed: boolean, rule: string, ban: string | null, oppositeOn?: string[], notEvaluated?: string[]}}} properties */
+/** @param {{result: {allowed: boolean, rule: string, ban: string | null, oppositeOn?: string[], notEvaluated?: string[], cannotConnect?: string}}} properties */
 function Verdict({result}) {
   const allowed = result.allowed && !result.ban;
   const rule = result.rule ? html`<${Said} text=${result.rule} whole />` : result.allowed ? t('acl.none') : t('acl.noMatch');
-  return html`<${Notice} live kind=${allowed ? 'good' : 'warning'} title=${allowed ? t('acl.allowed') : t('acl.denied')}>
+  return html`<${Notice} live kind=${allowed && !result.cannotConnect ? 'good' : 'warning'} title=${allowed ? t('acl.allowed') : t('acl.denied')}>
     ${result.ban ? html`<${Said} text=${result.ban} />` : rule}
+    ${result.cannotConnect && html`<div>${CANNOT_CONNECT[result.cannotConnect]}</div>`}
     ${!result.ban && result.oppositeOn?.map((listener) => html`<div>${t('acl.oppositeOn', {listener})}</div>`)}
     ${!result.ban && result.notEvaluated?.map((key) => html`<div>${t('acl.notEvaluated', {key})}</div>`)}<//>`;
 }

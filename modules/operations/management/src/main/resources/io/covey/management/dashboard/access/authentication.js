@@ -4,7 +4,7 @@ import {useAnswer} from '../common/api.js';
 import {t} from '../i18n/text.js';
 import {Answered, Badge, Card, Notice, Prose, Said, Table} from '../common/parts.js';
 
-/** @typedef {{listener: string, methods: string[], anonymousAllowed: boolean}} Chain */
+/** @typedef {{listener: string, methods: string[], anonymousAllowed: boolean, anonymousLacksRules: boolean}} Chain */
 
 /** The methods whose passwords Covey keeps itself. */
 const OWN_METHODS = ['stored-users', 'password-file'];
@@ -13,7 +13,7 @@ const OWN_METHODS = ['stored-users', 'password-file'];
 const COLUMNS = [
   [t('common.listener'), (chain) => chain.listener],
   [t('authentication.methods'), (chain) => chain.methods.map((method, i) => html`${i > 0 && ' → '}<${Badge}>${method}<//>`)],
-  [t('authentication.anonymous'), (chain) => chain.anonymousAllowed ? t('acl.allowed') : t('acl.denied')],
+  [t('authentication.anonymous'), (chain) => chain.anonymousAllowed ? t('acl.allowed') : chain.anonymousLacksRules ? t('authentication.lacksRules') : t('acl.denied')],
 ];
 
 export function AuthenticationChains() {

@@ -17,6 +17,8 @@ const PER_PAGE = 100;
 
 const pathOf = (user) => `users/${encodeURIComponent(user)}`;
 const rulesOf = (owner) => owner.rules.length === 0 ? '–' : owner.rules.map((rule) => html`<div><code><${Said} text=${rule} /></code></div>`);
+/** A user without a password authenticates by a method that may supply rules. */
+const lacksRules = (user) => !user.deleted && !user.noPassword && user.rules.length + user.roles.length === 0;
 
 function attributesOf(text) {
   return Object.fromEntries(linesOf(text).map((line) => line.match(/^([^=]*)=?(.*)$/).slice(1).map((part) => part.trim())));
@@ -126,7 +128,7 @@ export function Users({mayChange}) {
           [t('common.user'), (user) => html`<${Said} text=${user.name} />`],
           [t('configuration.source'), (user) => html`<${Source} user=${user} /> ${user.noPassword && html`<${Badge}>${t('users.noPassword')}<//>`}`],
           [t('users.roles'), (user) => user.roles.join(', ') || '–'],
-          [t('acl.rules'), rulesOf],
+          [t('acl.rules'), (user) => answer.refusesWithoutRules && lacksRules(user) ? html`<${Badge} kind="warning">${t('users.refused')}<//>` : rulesOf(user)],
           [t('users.attributes'), (user) => Object.keys(user.attributes ?? {}).length > 0 ? html`<${Attributes} attributes=${user.attributes} />` : '–'],
           ['', (user) => mayChange && foundRoles.answer && html`<${UserActions} user=${user} roles=${roles} done=${found.reload} />`],
         ]} />
