@@ -15,7 +15,7 @@ public enum AclSyntax {
     private static final Pattern PLAIN_NAME = Pattern.compile("(?!\\s)[^\"'\\\\%$;\\p{Cc}]{1,128}(?<!\\s)");
 
     /** Returns the format of a file, which its first rule determines. */
-    static AclSyntax of(List<String> lines) {
+    public static AclSyntax of(List<String> lines) {
         String first = lines.stream()
                 .map(TextFile::strip)
                 .filter(line -> !line.isEmpty() && !line.startsWith("#"))
@@ -33,17 +33,24 @@ public enum AclSyntax {
      * @param file the ACL file that applies to the client, or null
      * @param user null for an anonymous client
      */
-    public static String groupAdvice(
+    public static String adviceForGroup(
             @Nullable AclFileListing file, @Nullable String user, String clientId, String shareName) {
+        return file == null
+                ? COVEY.groupAdvice("", user, clientId, shareName)
+                : file.syntax().groupAdvice(file.path(), user, clientId, shareName);
+    }
+
+    /** Describes the lines of a file in this format that let a client join a group, or without a path, the command. */
+    public String groupAdvice(String path, @Nullable String user, String clientId, String shareName) {
         String filter = "$share/" + plain(shareName, "NAME") + "/#";
         String kind = user == null ? "client" : "user";
         String name = user == null ? plain(clientId, "CLIENT-ID") : plain(user, "USER");
         String rule = "allow " + kind + " " + word(name) + " subscribe " + word(filter);
-        if (file == null) {
+        if (path.isEmpty()) {
             return "run covey acl add '" + rule + "'";
         }
-        String atStart = "' as the first line of " + file.path();
-        return switch (file.syntax()) {
+        String atStart = "' as the first line of " + path;
+        return switch (this) {
             case COVEY -> "add '" + rule + atStart;
             case EMQX ->
                 "add '{allow, {" + (user == null ? "clientid" : "username") + ", \"" + name + "\"}, subscribe, [\""
@@ -51,8 +58,7 @@ public enum AclSyntax {
             case MOSQUITTO ->
                 user == null
                         ? "add 'topic read " + filter + atStart
-                        : "add 'user " + name + "' and 'topic read " + filter + "' as the last two lines of "
-                                + file.path();
+                        : "add 'user " + name + "' and 'topic read " + filter + "' as the last two lines of " + path;
         };
     }
 

@@ -219,7 +219,7 @@ final class RulePermissions implements Permissions {
                 "subscribe",
                 group,
                 "none, and the group is declared or belongs to another user; "
-                        + AclSyntax.groupAdvice(
+                        + AclSyntax.adviceForGroup(
                                 rules.listing, client.userName(), client.clientId(), Namespace.shareName(group)));
     }
 

@@ -44,8 +44,6 @@ final class BrokerImport {
             new BridgeImport(result).translate(source.bridges);
             UntranslatedOptions.report(global, result);
         }
-        result.set("access.refused-publish", "drop");
-        result.set("access.denied-delivery", "drop");
         result.set("mqtt.copy-per-subscription-clients", "*");
     }
 
@@ -82,8 +80,10 @@ final class BrokerImport {
                         "mqtt.sys-topics.interval", Math.min(option.number(), maximum("mqtt.sys-topics.interval"))));
         global.take("persistent_client_expiration").ifPresent(this::sessionExpiry);
         global.takeIfFalse("retain_available")
-                .ifPresent(option -> result.reject(
-                        option, "Covey would accept retained messages; use the ACL rule 'deny publish retain true #'"));
+                .ifPresent(
+                        option -> result.reject(
+                                option,
+                                "Covey would accept retained messages; put 'deny publish retain true #' into access.rules, followed by 'allow #' if there is no acl_file"));
     }
 
     private void queueLimit(MosquittoOption option, String unit) {

@@ -125,6 +125,9 @@ public final class ImportCommand implements Callable<Integer> {
             Configuration configuration = result.configuration("the import of " + file);
             ServerProcess.check(configuration, false);
             configuration.warnings().forEach(warning -> err.println("covey: warning: " + warning));
+            BehaviourDifferences.of(configuration)
+                    .forEach(difference -> err.println("covey: difference: " + difference));
+            err.println("covey: docs/guides/migrate/from-mosquitto.md lists the differences that have no setting");
             if (output != null) {
                 writeOutput(output, HEADER + result.yaml());
                 created.add(output);

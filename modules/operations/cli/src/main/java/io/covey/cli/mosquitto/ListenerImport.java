@@ -272,7 +272,8 @@ final class ListenerImport {
         section.take("max_topic_alias").ifPresent(aliasLimits::add);
         section.take("max_qos", "maximum_qos")
                 .filter(option -> option.number() < 2)
-                .ifPresent(option -> result.reject(option, "Covey would accept every QoS; use an ACL rule with 'qos'"));
+                .ifPresent(option ->
+                        result.reject(option, "Covey would accept every QoS; use a rule with 'qos' in access.rules"));
         List<String> origins = section.takeAll("websockets_origin").stream()
                 .map(MosquittoOption::text)
                 .toList();

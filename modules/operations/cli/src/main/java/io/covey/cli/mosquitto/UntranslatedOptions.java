@@ -35,7 +35,7 @@ final class UntranslatedOptions {
 
     private static final Map<String, String> UNSUPPORTED = byName(
             "psk_hint psk_file bridge_psk bridge_identity", "Covey does not support TLS-PSK; use certificates",
-            "clientid_prefixes", "Covey would accept every client id; use an ACL with 'client matching'",
+            "clientid_prefixes", "Covey would accept every client id; use rules with 'client matching' in access.rules",
             "tls_engine tls_engine_kpass_sha1", "Covey cannot use OpenSSL engines; supply the key as a file",
             "enable_proxy_protocol", "Covey needs the proxies' addresses; set proxy-protocol and proxy-addresses",
             "bridge_alpn", "the bridge does not support ALPN; use the remote broker's MQTT port",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.covey.cli.Main;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationLoader;
+import io.covey.server.ServerProcess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -97,11 +99,53 @@ class ImportCommandTest {
                 management.trust-local=auto
                 log.file=
                 log.connections=true
-                access.refused-publish=drop
-                access.denied-delivery=drop
+                access.refused-publish=dead-letter
+                access.denied-delivery=withhold
                 mqtt.copy-per-subscription-clients=*
                 """);
         assertThat(err.toString()).contains("line 1: pid_file: ", "line 2: persistence: ", "mosquitto.db");
+    }
+
+    private List<String> differences() {
+        return err.toString()
+                .lines()
+                .filter(line -> line.startsWith("covey: difference: "))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            allow_anonymous true                                                | 1,000 messages             | belongs to
+            allow_anonymous true; max_queued_messages 0                         | mqtt.max-inflight          | 1,000 messages
+            allow_anonymous true; listener 9001; protocol websockets            | websocket.allowed-origins  | dead letter. For
+            password_file DIR/passwd; listener 9001; protocol websockets        | auth.bind-sessions         | origin
+            password_file DIR/passwd; listener 1                                | a session belongs to       | another user cannot
+            password_file DIR/passwd; acl_file DIR/acl; listener 1              | topic read $share/NAME/#   | allow user
+            password_file DIR/passwd; acl_file DIR/ids; listener 1              | also without a session     | a session belongs
+            per_listener_settings true; listener 1; password_file DIR/passwd; acl_file DIR/ids; listener 2; allow_anonymous true | access.refused-publish | origin
+            """)
+    void theDifferencesFitTheConfiguration(String lines, String listed, String omitted) throws IOException {
+        write("ids", "pattern read commands/%c\n");
+        imported(lines.replace("; ", "\n").replace("DIR", directory.toString()));
+
+        assertThat(differences()).anyMatch(line -> line.contains(listed)).noneMatch(line -> line.contains(omitted));
+    }
+
+    @Test
+    void theSettingsOfTheDifferencesAreValidAndRemoveThem() throws IOException {
+        imported("allow_anonymous true\npassword_file DIR/passwd\nacl_file DIR/acl\nlistener 9001\nprotocol websockets"
+                .replace("DIR", directory.toString()));
+        List<String> settings = Pattern.compile("`([\\w.-]+): '?([^`']+)'?`")
+                .matcher(String.join("\n", differences()))
+                .results()
+                .map(setting -> setting.group(1) + "=" + setting.group(2))
+                .toList();
+
+        Configuration changed = ConfigurationLoader.load(directory.resolve("covey.yaml"), Map.of(), settings);
+
+        ServerProcess.check(changed, false);
+        assertThat(settings).contains("mqtt.queue.messages=1000", "listeners.websocket.allowed-origins=*");
+        assertThat(BehaviourDifferences.of(changed)).noneMatch(line -> line.contains("For Mosquitto's behaviour"));
     }
 
     @Test

@@ -122,7 +122,7 @@ public final class OverrideRoutes implements Routes {
     /** Describes the rule that each worker of a declared group needs, or returns null if none does. */
     public @Nullable String adviceForGroup(String filter) {
         return needsRuleForGroup(filter)
-                ? AclSyntax.groupAdvice(requests.state.access().listing(), "WORKER", "", Namespace.shareName(filter))
+                ? AclSyntax.adviceForGroup(requests.state.access().listing(), "WORKER", "", Namespace.shareName(filter))
                 : null;
     }
 

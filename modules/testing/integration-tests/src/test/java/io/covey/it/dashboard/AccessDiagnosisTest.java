@@ -141,7 +141,11 @@ class AccessDiagnosisTest {
     @Test
     void aBanIsTheReasonOfTheDisconnect() throws Exception {
         try (Wire flooder = connect("flooder", "meter", 0)) {
-            cluster.node(0).put("/api/v1/bans/client/flooder", "{\"reason\": \"publishes in a loop\"}");
+            cluster.node(0)
+                    .post(
+                            "/api/v1/bans",
+                            JsonObject.of("type", "client", "value", "flooder", "reason", "publishes in a loop")
+                                    .encode());
             assertThat(flooder.next(Packet.DISCONNECT).code()).isEqualTo(NOT_AUTHORIZED);
         }
         Waiting.untilDone(
