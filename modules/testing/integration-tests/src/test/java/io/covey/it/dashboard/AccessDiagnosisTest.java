@@ -104,6 +104,7 @@ class AccessDiagnosisTest {
             assertThat(pump.subscribeFor("commands/pump", 1)).isEqualTo(NOT_AUTHORIZED);
             assertThat(verdict("pump")).isEqualTo("subscription_refused");
             diagnose("pump", "the ACL denies the Topic Filter 'commands/pump'");
+            browser.find(".explain summary").click();
             browser.awaitText("denied the subscription: no rule allows it");
 
             cluster.node(0).put("/api/v1/users/pump", "{\"rules\": [\"allow commands/#, pumps/#\"]}");
@@ -150,7 +151,8 @@ class AccessDiagnosisTest {
         }
         Waiting.untilDone(
                 "the reason is stored",
-                () -> assertThat(cluster.node(0).get("/api/v1/clients/flooder")).contains("\"banned\""));
+                () -> assertThat(cluster.node(0).get("/api/v1/clients/flooder/last-connection"))
+                        .contains("\"banned\""));
 
         diagnose("flooder", "the client id is banned: publishes in a loop");
         assertThat(browser.text())

@@ -438,7 +438,7 @@ const messages = {
   'overview.incomingRate': '消息流入速率',
   'overview.messagesPerSecond': '消息速率（条/秒）',
   'overview.nodes': '节点',
-  'overview.healthyDetail': '{all} 个节点中有 {n} 个正在提供服务，近期没有连接被拒绝。',
+  'overview.healthyDetail': '{all} 个节点中有 {n} 个正在提供服务。',
   'overview.notReady': '未就绪',
   'overview.outgoingRate': '消息流出速率',
   'overview.publishAcknowledgementLatency': '发布确认时延（P99）',

@@ -439,7 +439,7 @@ const messages = {
   'overview.incomingRate': 'Incoming msg/s',
   'overview.messagesPerSecond': 'Messages per second',
   'overview.nodes': 'Nodes',
-  'overview.healthyDetail': '{n} of {all} {all|node is|nodes are} ready, and no connections were refused recently.',
+  'overview.healthyDetail': '{n} of {all} {all|node is|nodes are} ready.',
   'overview.notReady': 'not ready',
   'overview.outgoingRate': 'Outgoing msg/s',
   'overview.publishAcknowledgementLatency': 'Publish acknowledgement latency (p99)',
