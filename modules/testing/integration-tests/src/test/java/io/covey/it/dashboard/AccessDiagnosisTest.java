@@ -113,7 +113,9 @@ class AccessDiagnosisTest {
                     () -> assertThat(pump.subscribeFor("commands/pump", 1)).isOne());
             assertThat(verdict("pump")).isEqualTo("fine_client");
 
-            pump.publish("valves/1", "open", 0).quiet();
+            pump.publish("valves/1", "open", 0);
+            Waiting.untilDone(
+                    "the publish is denied", () -> assertThat(verdict("pump")).isEqualTo("publish_denied"));
             diagnose("pump", "The ACL denied a publish of pump to valves/1");
         }
     }
