@@ -10,7 +10,8 @@ import org.junit.jupiter.params.provider.CsvFileSource;
 /** Checks that existing configuration files keep their meaning. The list of keys changes only with a release. */
 class ReleasedKeysTest {
     /** The defaults that the next release changes. The changelog lists each under its upgrade steps. */
-    private static final Map<String, String> CHANGED = Map.of("cluster.encryption", "auto", "access.refused-publish", "dead-letter");
+    private static final Map<String, String> CHANGED =
+            Map.of("cluster.encryption", "auto", "access.refused-publish", "dead-letter");
 
     @ParameterizedTest
     @CsvFileSource(resources = "/released-keys.tsv", delimiter = '\t', quoteCharacter = '\'')
