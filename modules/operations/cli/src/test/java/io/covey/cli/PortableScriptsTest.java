@@ -39,6 +39,24 @@ class PortableScriptsTest {
     }
 
     @Test
+    void aSmallMachineDoesNotTryToCreateTheClassArchive() throws Exception {
+        program("uname", "echo Darwin");
+        program("sysctl", "echo 536870912");
+        Map<String, String> environment = Map.of(
+                "JAVA_HOME", directory.toString(), "PATH", directory.resolve("bin") + ":" + System.getenv("PATH"));
+
+        assertThat(run(
+                        environment,
+                        "/bin/sh",
+                        "-c",
+                        "! sh \"$0\" class-archive 2>&1",
+                        ROOT.resolve(LAUNCHER).toString()))
+                .singleElement()
+                .asString()
+                .contains("needs 1024 MiB of free memory, but there are 512");
+    }
+
+    @Test
     void heapIsSizedForTheMemoryThatTheLauncherFound() throws Exception {
         List<String> options = launch(Map.of());
 
