@@ -623,10 +623,10 @@ final class OutgoingRelay implements RepairSender {
     void failed(Rejections.DisconnectCause blame, boolean poison) {
         reportLostResponses();
         OutgoingMessage alone = isolated;
-        if (!link.limits.isV5() && blame != Rejections.DisconnectCause.NOT_A_MESSAGE) {
-            suspectQos2();
-        }
         Suspect suspect = alone == null ? null : suspects.find(alone.message());
+        if (!link.limits.isV5() && blame != Rejections.DisconnectCause.NOT_A_MESSAGE) {
+            suspectQos2(suspect);
+        }
         if (alone != null && poison && (suspect == null || suspect.poison)) {
             suspects.foundPoison(alone.message());
         } else if (alone != null && !poison && blame == Rejections.DisconnectCause.CLOSED) {
@@ -651,9 +651,9 @@ final class OutgoingRelay implements RepairSender {
         }
     }
 
-    private void suspectQos2() {
-        if (isolated != null && isolated.copy().qos() == QoS.EXACTLY_ONCE) {
-            fallback.failedAlone(Objects.requireNonNull(suspects.find(isolated.message())));
+    private void suspectQos2(@Nullable Suspect alone) {
+        if (alone != null && isolated != null && isolated.copy().qos() == QoS.EXACTLY_ONCE) {
+            fallback.failedAlone(alone);
         }
         if (!resumedReleases.isEmpty()) {
             fallback.releaseFailed();
