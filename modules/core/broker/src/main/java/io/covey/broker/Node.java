@@ -18,6 +18,7 @@ import io.covey.broker.operator.RankingPort;
 import io.covey.broker.operator.SessionCallback;
 import io.covey.broker.operator.TenantDeletion;
 import io.covey.broker.operator.TopicDiagnostics;
+import io.covey.broker.operator.UserDataSweep;
 import io.covey.broker.publish.MessageValidator;
 import io.covey.broker.publish.Violation;
 import io.covey.broker.query.QueryCallback;
@@ -514,6 +515,11 @@ public final class Node {
     /** Returns the port that recalls queued messages. Thread-safe. */
     public RecallPort recalls() {
         return shards.get(operatorShard()).recalls();
+    }
+
+    /** Returns the port that counts and deletes the data of users. Thread-safe. */
+    public UserDataSweep userData() {
+        return shards.get(operatorShard()).userData();
     }
 
     /** Returns the port that cancels delayed messages. Thread-safe. */

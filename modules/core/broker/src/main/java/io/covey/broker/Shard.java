@@ -41,6 +41,7 @@ import io.covey.broker.operator.SessionLookup;
 import io.covey.broker.operator.SessionSearch;
 import io.covey.broker.operator.TenantDeletion;
 import io.covey.broker.operator.TopicSearch;
+import io.covey.broker.operator.UserDataSweep;
 import io.covey.broker.publish.Admission;
 import io.covey.broker.publish.BroadcastThrottle;
 import io.covey.broker.publish.DispatchedWills;
@@ -432,6 +433,10 @@ final class Shard implements ShardLifecycle {
 
     RecallPort recalls() {
         return new RecallPort(loop, lanes, queries(), loads);
+    }
+
+    UserDataSweep userData() {
+        return new UserDataSweep(loop, queries(), lanes, admission.authorizer());
     }
 
     TenantDeletion tenantDeletion() {

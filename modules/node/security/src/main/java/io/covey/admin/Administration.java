@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Administration implements ClusterAccounts, AutoCloseable {
     /** The longest delay with which a serving node applies a change whose notification it has missed. */
-    static final long POLL_MILLIS = 5_000;
+    public static final long POLL_MILLIS = 5_000;
 
     private static final long LOAD_RETRY_MILLIS = 100;
     /** The other nodes usually reload at the same time, and have stored their settings after this delay. */
@@ -445,8 +445,13 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
         return overrides;
     }
 
-    public StateImport newImport() {
-        return new StateImport(users, tokens, bans);
+    public StateImport newImport(DeletionPolicy deletions) {
+        return new StateImport(users, tokens, bans, deletions);
+    }
+
+    /** Returns the cluster's format version. */
+    public int formatVersion() {
+        return node.formatVersion();
     }
 
     public LastBackup lastBackup() {

@@ -20,6 +20,7 @@ public final class StateImport {
     private final Users users;
     private final ApiTokens tokens;
     private final Bans bans;
+    private final DeletionPolicy deletions;
     private final List<Change> changes = new ArrayList<>();
     private final Set<String> topics = new HashSet<>();
     private final Map<String, String> tokenNames = new HashMap<>();
@@ -38,7 +39,8 @@ public final class StateImport {
             List<String> roles,
             Map<String, String> attributes) {}
 
-    StateImport(Users users, ApiTokens tokens, Bans bans) {
+    StateImport(Users users, ApiTokens tokens, Bans bans, DeletionPolicy deletions) {
+        this.deletions = deletions;
         this.bans = bans;
 
         this.users = users;
@@ -71,14 +73,15 @@ public final class StateImport {
             user.roles().stream()
                     .filter(role -> !topics.contains(RecordKind.ROLE.topicOf(role)))
                     .forEach(users::requireRole);
-            add(users.importChange(user, passwords.hashOf(user.name()), file));
+            add(users.importChange(user, passwords.hashOf(user.name()), file, deletions));
         }
         for (String name : passwords.names()) {
             if (!topics.contains(RecordKind.USER.topicOf(name))) {
                 add(users.importChange(
                         new User(name, false, false, false, List.of(), List.of(), Map.of()),
                         passwords.hashOf(name),
-                        file));
+                        file,
+                        deletions));
             }
         }
     }
@@ -106,6 +109,14 @@ public final class StateImport {
     public List<String> userNames() {
         return changes.stream()
                 .filter(change -> change.kind() == RecordKind.USER)
+                .map(Change::key)
+                .toList();
+    }
+
+    /** Returns the added users that the document lists as deleted. */
+    public List<String> deletedUsers() {
+        return changes.stream()
+                .filter(change -> change.kind() == RecordKind.USER && DeletionPolicy.isPending(change.value()))
                 .map(Change::key)
                 .toList();
     }

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +48,7 @@ public final class UserImportPlan {
      */
     public record Item(boolean isRole, String name, Outcome outcome, List<String> fields) {}
 
-    UserImportPlan(Users users, UserRecords store, UserFile file, Predicate<String> isInFile) {
+    UserImportPlan(Users users, UserRecords store, UserFile file, DeletionPolicy deletions) {
         this.users = users;
         this.store = store;
         this.file = file;
@@ -63,7 +62,7 @@ public final class UserImportPlan {
                     .forEach((name, rules) -> put(Users.roleChange(name, rules)));
             file.entries.forEach(this::putUser);
             if (file.prunes) {
-                pruneUsers(isInFile);
+                pruneUsers(deletions);
                 pruneRoles();
             }
         } catch (ConfigurationException invalid) {
@@ -110,7 +109,7 @@ public final class UserImportPlan {
                 firstPasswords.add(name);
             }
             users.rehashed.putHash(user, entry.hash(), user);
-        } else if (isHidden(store.json(RecordKind.USER, name))) {
+        } else if (DeletionPolicy.hidesFile(store.json(RecordKind.USER, name))) {
             throw new ConfigurationException("the user '" + name + "' is deleted; give it a password, or reset it");
         }
         Users.withProfile(user, new Users.Profile(rulesOf(entry, user), entry.roles(), entry.attributes()));
@@ -170,20 +169,21 @@ public final class UserImportPlan {
         return isEmpty ? null : value;
     }
 
-    private void pruneUsers(Predicate<String> isInFile) {
+    private void pruneUsers(DeletionPolicy deletions) {
         Set<String> kept = new HashSet<>(file.names());
         if (kept.isEmpty()) {
             throw new ConfigurationException("the file has no users, so pruning would delete all of them");
         }
         List<String> deleted = new ArrayList<>();
         store.forEach((name, record) -> {
-            if (!kept.contains(name) && !isHidden(RecordCache.json(record))) {
+            JsonObject user = RecordCache.json(record);
+            if (!kept.contains(name) && (!isHidden(user) || DeletionPolicy.isPending(user))) {
                 if (deleted.size() == PRUNED_MAX) {
                     throw new StoreFullException(
                             "pruning would delete more than " + PRUNED_MAX + " users; no user was imported");
                 }
                 deleted.add(name);
-                changes.add(Users.deletion(name, isInFile.test(name)));
+                changes.add(deletions.deletion(name, user));
                 items.add(new Item(false, name, Outcome.DELETED, List.of()));
             }
         });
@@ -218,14 +218,10 @@ public final class UserImportPlan {
         return List.copyOf(firstPasswords);
     }
 
-    /**
-     * Returns warnings about lost restrictions. Call it before {@link #apply}.
-     *
-     * @param includesDeleted whether a deleted user can still authenticate, so that the loss of its rules matters
-     */
-    public List<String> widening(boolean includesDeleted) {
+    /** Returns warnings about lost restrictions. Call it before {@link #apply}. */
+    public List<String> widening() {
         List<Change> relevant = changes.stream()
-                .filter(change -> includesDeleted || (change.value() != null && !isHidden(change.value())))
+                .filter(change -> change.value() != null && !isHidden(change.value()))
                 .toList();
         return new WideningPreview(store, relevant).warnings();
     }

@@ -10,6 +10,7 @@ import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -24,7 +25,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.StreamSupport;
@@ -61,7 +61,8 @@ public final class Users {
      *
      * @param hasPassword whether the cluster stores the password; otherwise that of the password file applies
      * @param isStored whether the cluster has a record of the user, which takes precedence over the file
-     * @param isDeleted whether that record hides the user of the password file
+     * @param isDeleted whether that record is a tombstone; see {@link DeletionPolicy}
+     * @param isBeingDeleted whether the data of the deleted user may still exist
      */
     public record Entry(
             String name,
@@ -69,6 +70,7 @@ public final class Users {
             boolean isInFile,
             boolean isStored,
             boolean isDeleted,
+            boolean isBeingDeleted,
             List<String> rules,
             List<String> roles,
             Map<String, String> attributes,
@@ -89,6 +91,7 @@ public final class Users {
                     file.has(name),
                     record != null,
                     user.getBoolean(DELETED, false),
+                    DeletionPolicy.isPending(user),
                     texts(user, RULES),
                     texts(user, ROLES),
                     attributes(user),
@@ -211,7 +214,7 @@ public final class Users {
         return !texts(user, RULES).isEmpty() || !texts(user, ROLES).isEmpty();
     }
 
-    private static Map<String, String> attributes(@Nullable JsonObject user) {
+    static Map<String, String> attributes(@Nullable JsonObject user) {
         JsonObject json = user == null ? null : user.getJsonObject(ATTRIBUTES);
         return json == null ? Map.of() : UserAttributes.ofJson(json);
     }
@@ -290,12 +293,12 @@ public final class Users {
     /** Like {@link #put}, for a user who authenticates otherwise, such as by certificate. Removes a stored password. */
     public List<String> putWithoutPassword(String name, Profile profile, PasswordFile file) {
         requireName(name);
-        if (file.has(name) || describe(name, file).isDeleted()) {
+        JsonObject user = existing(name);
+        if (file.has(name) || DeletionPolicy.hidesFile(records.json(RecordKind.USER, name))) {
             throw new ConfigurationException(
                     "the user '" + name + "' would have the password of a password file; remove it"
                             + " from the file, and reset the user if it is deleted");
         }
-        JsonObject user = existing(name);
         user.remove(HASH);
         return write(List.of(change(name, user, profile)));
     }
@@ -358,11 +361,9 @@ public final class Users {
 
     /**
      * Compares a file with the stored users and roles. Nothing is stored before {@link UserImportPlan#apply}.
-     *
-     * @param isInFile whether a password file has a user
      */
-    public UserImportPlan planImport(UserFile file, Predicate<String> isInFile) {
-        return new UserImportPlan(this, records, file, isInFile);
+    public UserImportPlan planImport(UserFile file, DeletionPolicy deletions) {
+        return new UserImportPlan(this, records, file, deletions);
     }
 
     JsonObject existing(String name) {
@@ -370,7 +371,11 @@ public final class Users {
         if (user == null) {
             return new JsonObject();
         }
-        return user.getBoolean(DELETED, false) ? new JsonObject().put(RECREATED, true) : user;
+        DeletionPolicy.requireFinished(name, user);
+        if (DeletionPolicy.hidesFile(user)) {
+            return new JsonObject().put(RECREATED, true);
+        }
+        return user.getBoolean(DELETED, false) ? new JsonObject() : user;
     }
 
     /** Returns whether a user was created again after a deletion, which still hides it in the listeners' files. */
@@ -401,25 +406,30 @@ public final class Users {
     }
 
     /** Returns the change that replaces a user. Without a hash, the user keeps the current password. */
-    Change importChange(StateImport.User user, @Nullable String hash, PasswordFile file) {
+    Change importChange(StateImport.User user, @Nullable String hash, PasswordFile file, DeletionPolicy deletions) {
         String name = user.name();
         requireName(name);
         if (user.isDeleted()) {
             if (hash != null) {
                 throw new ConfigurationException("the user '" + name + "' is deleted, but has a password");
             }
-            return Change.put(RecordKind.USER, name, new JsonObject().put(DELETED, true));
+            Profile profile = new Profile(
+                    user.rules().isEmpty() ? null : user.rules(),
+                    null,
+                    user.attributes().isEmpty() ? null : user.attributes());
+            return deletions.deletion(name, withProfile(new JsonObject().put(DELETED, true), profile));
         }
-        String stored = hash == null && !user.needsNoPassword() ? existing(name).getString(HASH) : hash;
+        JsonObject before = existing(name);
+        String stored = hash == null && !user.needsNoPassword() ? before.getString(HASH) : hash;
         if (stored == null && !file.has(name) && !user.needsNoPassword()) {
             throw new ConfigurationException(
                     "the user '" + name + "' has no password, neither in the import nor in auth.password-file");
         }
         JsonObject json = new JsonObject();
         if (stored != null) {
-            rehashed.putHash(json, stored, existing(name));
+            rehashed.putHash(json, stored, before);
         }
-        if (user.isRecreated() || (stored != null && existing(name).containsKey(RECREATED))) {
+        if (user.isRecreated() || (stored != null && before.containsKey(RECREATED))) {
             json.put(RECREATED, true);
         }
         if (!user.rules().isEmpty()) {
@@ -434,23 +444,40 @@ public final class Users {
         return Change.put(RecordKind.USER, name, json);
     }
 
-    /** @param isInFile whether a password file has the user, who must then be hidden by a record */
-    public List<String> delete(String name, boolean isInFile) {
-        return write(List.of(deletion(name, isInFile)));
-    }
-
-    /** Deletes users. One that a file has, or that authenticates otherwise, is hidden by a record. */
-    public void deleteAll(List<Entry> users) {
-        records.prefetch(users.stream().map(Entry::name).toList());
-        records.write(users.stream()
-                .map(user -> deletion(user.name(), user.isInFile() || !user.hasPassword()))
+    /** Deletes users. */
+    public void delete(Collection<String> names, DeletionPolicy policy) {
+        records.prefetch(names);
+        records.write(names.stream()
+                .map(name -> policy.deletion(name, records.json(RecordKind.USER, name)))
                 .toList());
     }
 
-    static Change deletion(String name, boolean isInFile) {
-        return isInFile
-                ? Change.put(RecordKind.USER, name, new JsonObject().put(DELETED, true))
-                : Change.delete(RecordKind.USER, name);
+    /** Describes users, who may be unknown, without regard to password files. Blocks, on any thread. */
+    public List<Entry> describeAll(Collection<String> names) {
+        Map<String, Message> found = new HashMap<>();
+        records.readAll(names, found::put);
+        return names.stream()
+                .map(name -> new Stored(name, found.get(name)).describe(PasswordFile.empty()))
+                .toList();
+    }
+
+    /** Records that the data of deleted users is gone, so that their names can be used again. */
+    public void finishDeletions(Collection<String> names) {
+        records.prefetch(names);
+        List<Change> changes = new ArrayList<>();
+        for (String name : names) {
+            JsonObject user = records.json(RecordKind.USER, name);
+            if (user != null && DeletionPolicy.isPending(user)) {
+                changes.add(DeletionPolicy.finish(name, user));
+            }
+        }
+        records.write(changes);
+    }
+
+    /** Removes the record of a user that still exists in a password file or another authentication method. */
+    public List<String> reset(String name) {
+        DeletionPolicy.requireFinished(name, records.json(RecordKind.USER, name));
+        return write(List.of(Change.delete(RecordKind.USER, name)));
     }
 
     /** Returns the rules of each role, by name. */

@@ -307,6 +307,33 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
         return admission.withStoredRules(client);
     }
 
+    /** Returns whether an operator has deleted the client's user. Needs what {@link #lookUp} loads. */
+    boolean isDeleted(ClientIdentity client) {
+        return admission.isDeleted(client);
+    }
+
+    /** Returns whether the client's user can no longer connect to a listener, because no password file has it. */
+    boolean isUnknown(ClientIdentity client, String listener) {
+        String user = client.userName();
+        if (user == null
+                || configuration().listeners().stream()
+                        .noneMatch(each -> each.name().equals(listener))) {
+            return false;
+        }
+        String scoped = Namespace.containing(client.clientId()).id(user);
+        List<AuthProvider> methods = providers.policy(listener).methods();
+        return !methods.isEmpty()
+                && methods.stream()
+                        .allMatch(method -> method instanceof PasswordFileAuthProvider passwords
+                                && !passwords.knows(user)
+                                && !passwords.knows(scoped));
+    }
+
+    /** Returns the namespaces in which the clients of a stored user keep their data. */
+    public List<Namespace> namespacesOf(String user, Map<String, String> attributes) {
+        return tenancy.namespacesOf(user, attributes);
+    }
+
     /** Returns whether a scoped topic is in the namespace that the client has now [tenant isolation]. */
     boolean mayUse(ClientIdentity client, String topic) {
         Namespace own = Namespace.containing(client.clientId());

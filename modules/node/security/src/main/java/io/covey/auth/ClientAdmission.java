@@ -180,6 +180,29 @@ final class ClientAdmission {
         return verified(client, namespaceOf(client), null, lookUp(client)).subject;
     }
 
+    /** See {@link AuthenticatorChain#isDeleted}. */
+    boolean isDeleted(ClientIdentity client) {
+        Namespace namespace = namespaceOf(client);
+        return isDeleted(localUser(client, namespace), namespace);
+    }
+
+    /** [tenant isolation] A tombstone does not concern the users of the same name in other namespaces. */
+    private boolean isDeleted(@Nullable String user, Namespace namespace) {
+        ClusterAccounts.User stored = tenancy.storedUser(user, namespace, accounts::user);
+        if (user == null || stored == null || !stored.isTombstone()) {
+            return false;
+        }
+        if (namespace.isTenant() && accounts.user(namespace.id(user)) != null) {
+            return true;
+        }
+        return tenancy.namespacesOf(user, stored.attributes())
+                        .contains(namespace.isTenant() ? namespace : Namespace.GLOBAL)
+                && !(namespace.isTenant()
+                        && providers.get().all().stream()
+                                .anyMatch(each -> each instanceof PasswordFileAuthProvider passwords
+                                        && passwords.knows(namespace.id(user))));
+    }
+
     private static Namespace namespaceOf(ClientIdentity client) {
         String user = Objects.requireNonNullElse(client.userName(), "");
         return Namespace.containing(Namespace.isScoped(user) ? user : client.clientId());
@@ -199,6 +222,9 @@ final class ClientAdmission {
         String ban = credential.ban();
         if (ban != null) {
             return AuthenticationStep.refused(ReasonCode.BANNED, ban);
+        }
+        if (isDeleted(client.subject.userName(), client.namespace)) {
+            return AuthenticationStep.refused(ReasonCode.NOT_AUTHORIZED, PasswordFileAuthProvider.DELETED);
         }
         String noRules = credential.lackOfRules();
         return noRules == null ? null : AuthenticationStep.refused(ReasonCode.NOT_AUTHORIZED, noRules);
@@ -387,6 +413,9 @@ final class ClientAdmission {
             String reason = ban == null ? accepted.credential().revocation() : ban;
             if (reason != null) {
                 return reason;
+            }
+            if (isDeleted(client.subject.userName(), client.namespace)) {
+                return PasswordFileAuthProvider.DELETED;
             }
             String noRules = lackOfRules();
             return noRules == null || isOutdated() ? null : noRules; // the user may just have got its first rules

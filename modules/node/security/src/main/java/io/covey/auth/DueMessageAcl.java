@@ -56,6 +56,11 @@ public final class DueMessageAcl implements DueMessageAuthorizer {
     }
 
     @Override
+    public boolean isDeleted(String clientId, String subject) {
+        return chain.isDeleted(Sender.of(clientId, subject).client);
+    }
+
+    @Override
     public String userOf(String subject) {
         return Objects.requireNonNullElse(new JsonArray(subject).getString(1), "");
     }
@@ -87,7 +92,7 @@ public final class DueMessageAcl implements DueMessageAuthorizer {
     }
 
     private void decide(String listener, ClientIdentity client, Message message, Consumer<Decision> decided) {
-        if (!chain.mayUse(client, message.topic())) {
+        if (chain.isDeleted(client) || chain.isUnknown(client, listener) || !chain.mayUse(client, message.topic())) {
             decided.accept(Decision.DENIED);
             return;
         }

@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -269,6 +270,20 @@ public final class Tenancy {
         ClusterAccounts.User common = users.apply(name);
         String tenant = tenantOf(common);
         return tenant == null || tenant.equals(namespace.tenant()) ? common : null;
+    }
+
+    /**
+     * Returns the namespaces in which the clients of a stored user keep their data: that of its tenant, or else the global
+     * one and those of the listeners with a tenant.
+     */
+    List<Namespace> namespacesOf(String name, Map<String, String> attributes) {
+        String tenant = Namespace.isScoped(name) ? Namespace.tenantOf(name) : tenantIn(attributes, attribute);
+        if (tenant != null) {
+            return Namespace.isValidName(tenant) ? List.of(Namespace.of(tenant)) : List.of();
+        }
+        return Stream.concat(Stream.of(Namespace.GLOBAL), listeners.tenants.values().stream())
+                .distinct()
+                .toList();
     }
 
     /** Returns why a user may no longer use its namespace, or null. */

@@ -367,7 +367,7 @@ class AdministrationTest {
     }
 
     private static List<UserImportPlan.Item> importAll(Users users, UserFile file) {
-        UserImportPlan plan = users.planImport(file, name -> false);
+        UserImportPlan plan = users.planImport(file, DeletionPolicy.RECORD_ONLY);
         plan.apply();
         return plan.items();
     }

@@ -134,7 +134,7 @@ class ClientsWithoutRulesTest implements Administration.Node {
                 case 3 -> restart("access.rules=" + RULE.get(0));
                 case 4 -> restart("access.rules=");
                 case 5 -> change(() -> state.users().deleteRole("meter"));
-                case 6 -> change(() -> state.users().delete("meter-7", false));
+                case 6 -> change(() -> state.users().reset("meter-7"));
                 case 7 -> putUser("meter-7", List.of(), List.of());
                 case 8 -> access.change(configuration());
                 case 11 -> access.recordSuppliedRules(WITH_RULES, "http").join();

@@ -102,7 +102,7 @@ class RehashedUsersTest implements Administration.Node {
         long later = partition.nowMillis + 1; // each record gets its own version
         partition.nowMillis = later;
         UserImportPlan applied = node.change(() -> {
-                    UserImportPlan plan = node.users().planImport(file, name -> false);
+                    UserImportPlan plan = node.users().planImport(file, DeletionPolicy.RECORD_ONLY);
                     plan.apply();
                     return plan;
                 })

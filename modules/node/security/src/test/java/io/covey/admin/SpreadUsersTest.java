@@ -142,7 +142,7 @@ class SpreadUsersTest implements RecordTransport, Administration.Node {
                 IntStream.range(0, count).mapToObj(i -> "d" + i + ":" + HASH).collect(Collectors.joining("\n"));
         UserFile file = UserFile.parse(
                 text, new UserFile.Options("auto", 0, prunes, false), writer.users()::hashesOf, () -> false);
-        change(users -> users.planImport(file, name -> false).apply());
+        change(users -> users.planImport(file, DeletionPolicy.RECORD_ONLY).apply());
         sync();
     }
 
@@ -168,7 +168,7 @@ class SpreadUsersTest implements RecordTransport, Administration.Node {
         spread();
         TestPartition slow = timeOutPut("d1", new Users.Profile(List.of("allow #"), null, null));
 
-        reader.change(() -> reader.users().delete("d1", false)).join();
+        reader.change(() -> reader.users().reset("d1")).join();
         slow.applyDelayed();
 
         assertThat(reader.run(() -> reader.users().describe("d1", NO_FILE).exists())
@@ -235,7 +235,7 @@ class SpreadUsersTest implements RecordTransport, Administration.Node {
             failsAfterWrite = random.nextInt(5) == 0;
             Throwable failure = catchThrowable(() -> {
                 if (rule == null) {
-                    change(users -> users.delete(name, false));
+                    change(users -> users.reset(name));
                 } else {
                     put(name, rule);
                 }

@@ -39,12 +39,13 @@ public final class UsersApi {
             .error(412, "If-Match does not have the current version, or the user exists despite If-None-Match")
             .build(UserUpdate.class, UserSaved.class);
 
-    public static final Endpoint<UserPath, ChangeStatus> DELETE = Endpoint.delete("/api/v1/users/{user}")
+    public static final Endpoint<UserDeletion, UserDeleted> DELETE = Endpoint.delete("/api/v1/users/{user}")
             .id("deleteUsersUser")
-            .summary("Delete a user, or hide one of the password file")
+            .summary("Delete a user with its sessions, delayed messages and denied messages")
+            .description("A user of a password file is hidden. After status 503, repeat the request.")
             .error(409, "There is no such user")
-            .error(412, "If-Match does not have the current version")
-            .build(UserPath.class, ChangeStatus.class);
+            .error(412, "If-Match does not have the current version, or the dry run is outdated")
+            .build(UserDeletion.class, UserDeleted.class);
 
     public static final Endpoint<UserPath, ChangeStatus> RESET = Endpoint.delete("/api/v1/users/{user}/override")
             .id("deleteUsersUserOverride")
@@ -136,8 +137,13 @@ public final class UsersApi {
             @Doc("whether a password file of this node has the user")
             boolean inFile,
 
-            @Doc("whether the user of the password file is hidden")
+            @Doc("whether the user is deleted, and cannot authenticate by any method")
             boolean deleted,
+
+            @Doc("true if the data of a deleted user may still exist, so that the deletion must be repeated")
+            @OmitIfNull
+            @Nullable
+            Boolean deletionIncomplete,
 
             List<String> roles,
             @Doc("ACL rules in the syntax of access.rules") List<String> rules,
@@ -151,8 +157,19 @@ public final class UsersApi {
             @Doc("the ETag without its quotes, for If-Match")
             String version) {}
 
-    /** The request of {@link #DELETE}. */
+    /** The request of {@link #SHOW} and {@link #RESET}. */
     public record UserPath(String user) {}
+
+    /** The request of {@link #DELETE}. */
+    public record UserDeletion(String user, @JsonUnwrapped Confirmation confirmation) {}
+
+    /** The response of {@link #DELETE}. */
+    public record UserDeleted(
+            @Doc("in a dry run, the client ids of up to 20 of the user's sessions") @OmitIfNull @Nullable
+            List<String> sessions,
+
+            @OmitIfNull @Nullable Effect effect,
+            @JsonUnwrapped ChangeStatus status) {}
 
     /** The request of {@link #SAVE}. */
     public record UserUpdate(String user, @Body UserFields fields) {}

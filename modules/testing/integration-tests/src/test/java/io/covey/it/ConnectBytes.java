@@ -78,7 +78,7 @@ public final class ConnectBytes {
         return this;
     }
 
-    ConnectBytes clientIdBytes(byte[] bytes) {
+    public ConnectBytes clientIdBytes(byte[] bytes) {
         clientIdBytes = bytes;
         return this;
     }

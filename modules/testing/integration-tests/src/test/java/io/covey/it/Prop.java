@@ -89,7 +89,7 @@ public final class Prop {
         return join(of(AUTH_DATA), data(of(bytes)));
     }
 
-    static byte[] willDelay(long seconds) {
+    public static byte[] willDelay(long seconds) {
         return join(of(WILL_DELAY), u32(seconds));
     }
 

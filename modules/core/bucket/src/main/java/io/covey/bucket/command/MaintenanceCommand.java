@@ -861,7 +861,7 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
      * scan continues on a new owner. Returns {@link Result.RankedSlice}.
      *
      * @param paged whether to list every match in the order of the scan, instead of the first ones in the query's order.
-     *     The slice then ends at the rank's {@code max}. Only for sessions and delayed messages
+     *     The slice then ends at the rank's {@code max}. Only for sessions, delayed messages and the data of users
      * @param after the cursor of the previous slice, or the empty string
      * @param bound an item of the query, or null. Matches that do not sort before it are counted but not listed
      */
@@ -875,8 +875,11 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
             if (!query.scans()) {
                 throw new IllegalArgumentException("the query does not scan");
             }
-            if (paged && query.itemType() != Result.SessionSummary.class && !(query instanceof DelayedQuery)) {
-                throw new IllegalArgumentException("only sessions and delayed messages can be paged");
+            if (paged
+                    && query.itemType() != Result.SessionSummary.class
+                    && !(query instanceof DelayedQuery || query instanceof UserDataQuery)) {
+                throw new IllegalArgumentException(
+                        "only sessions, delayed messages and the data of users can be paged");
             }
             if (bound != null && (paged || !query.itemType().isInstance(bound))) {
                 throw new IllegalArgumentException("the bound must be an item of a query that is not paged");

@@ -15,6 +15,7 @@ public final class RankedCodec {
     private static final int GROUP_QUEUES = 7;
     private static final int SELECTED = 8;
     private static final int DECLARED_GROUPS = 9;
+    private static final int USER_DATA = 10;
 
     private RankedCodec() {}
 
@@ -31,6 +32,8 @@ public final class RankedCodec {
             delayed.write(out.u8(DELAYED));
         } else if (query instanceof GroupQueuesQuery group) {
             out.u8(GROUP_QUEUES).string(group.filter()).string(group.topic());
+        } else if (query instanceof UserDataQuery data) {
+            data.write(out.u8(USER_DATA));
         } else if (query instanceof DeclaredGroupsQuery) {
             out.u8(DECLARED_GROUPS);
         } else if (query instanceof RankedQuery.Groups groups) {
@@ -60,7 +63,8 @@ public final class RankedCodec {
             case SELECTED ->
                 new RankedQuery.Selected(SessionSelection.read(in), MaintenanceCommand.SortOrder.of(in.u8()));
             case DECLARED_GROUPS -> new DeclaredGroupsQuery();
-            default -> throw new UnknownFormatException("a query", tag, DECLARED_GROUPS);
+            case USER_DATA -> UserDataQuery.read(in);
+            default -> throw new UnknownFormatException("a query", tag, USER_DATA);
         };
     }
 
@@ -73,6 +77,8 @@ public final class RankedCodec {
             delayed.write(out.u8(DELAYED));
         } else if (item instanceof GroupQueuesQuery.Queue queue) {
             queue.write(out.u8(GROUP_QUEUES));
+        } else if (item instanceof UserDataQuery.Item data) {
+            data.write(out.u8(USER_DATA));
         } else if (item instanceof DeclaredGroupsQuery.Item declared) {
             declared.write(out.u8(DECLARED_GROUPS));
         } else if (item instanceof RankedQuery.GroupSummary group) {
@@ -102,7 +108,8 @@ public final class RankedCodec {
             case DELAYED -> DelayedQuery.Item.read(in);
             case GROUP_QUEUES -> GroupQueuesQuery.Queue.read(in);
             case DECLARED_GROUPS -> DeclaredGroupsQuery.Item.read(in);
-            default -> throw new UnknownFormatException("a query result", tag, DECLARED_GROUPS);
+            case USER_DATA -> UserDataQuery.Item.read(in);
+            default -> throw new UnknownFormatException("a query result", tag, USER_DATA);
         };
     }
 }

@@ -21,7 +21,8 @@ public sealed interface RankedQuery<T>
                 RankedQuery.RetainedLevel,
                 GroupQueuesQuery,
                 DeclaredGroupsQuery,
-                DelayedQuery {
+                DelayedQuery,
+                UserDataQuery {
     /** Returns the type of the items. */
     Class<T> itemType();
 

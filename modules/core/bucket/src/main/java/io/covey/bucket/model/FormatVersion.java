@@ -106,6 +106,9 @@ public final class FormatVersion {
     /** A message that the ACL denies can be a dead letter of its user. */
     public static final int DENIED_LETTERS = 16;
 
+    /** Buckets can list the data of users, and a deleted user stays hidden until its data is deleted too. */
+    public static final int USER_DELETIONS = 16;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 16;
 

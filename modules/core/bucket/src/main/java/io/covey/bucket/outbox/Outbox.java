@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
@@ -351,7 +352,7 @@ public final class Outbox {
         return new Result.WillPage(page, 0);
     }
 
-    public Map<Long, OutboxEffect> entries() {
+    public NavigableMap<Long, OutboxEffect> entries() {
         return entries;
     }
 

@@ -6,11 +6,15 @@ import io.covey.bucket.command.RankedQuery;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionFilter;
 import io.covey.bucket.command.SessionSelection;
+import io.covey.bucket.command.UserDataQuery;
+import io.covey.bucket.deadletter.DeniedQueue;
 import io.covey.bucket.delayed.DelayedStore;
 import io.covey.bucket.eviction.SessionMaintenance;
 import io.covey.bucket.model.DelayedKey;
 import io.covey.bucket.model.DelayedMessage;
 import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.SessionKind;
+import io.covey.bucket.outbox.Outbox;
 import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.retained.RetainedStore;
 import io.covey.bucket.seen.LastConnections;
@@ -53,11 +57,16 @@ public final class SlicedSearch {
     private final SessionMaintenance maintenance;
     private final RetainedStore retained;
     private final DelayedStore delayed;
+    private final Outbox outbox;
     private final boolean bounded;
 
     public SlicedSearch(
-            SessionTable sessions, SessionMaintenance maintenance, RetainedStore retained, DelayedStore delayed) {
-        this(sessions, maintenance, retained, delayed, true);
+            SessionTable sessions,
+            SessionMaintenance maintenance,
+            RetainedStore retained,
+            DelayedStore delayed,
+            Outbox outbox) {
+        this(sessions, maintenance, retained, delayed, outbox, true);
     }
 
     private SlicedSearch(
@@ -65,7 +74,9 @@ public final class SlicedSearch {
             SessionMaintenance maintenance,
             RetainedStore retained,
             DelayedStore delayed,
+            Outbox outbox,
             boolean bounded) {
+        this.outbox = outbox;
         this.sessions = sessions;
         this.maintenance = maintenance;
         this.retained = retained;
@@ -75,7 +86,7 @@ public final class SlicedSearch {
 
     /** Returns a search whose slices end only with the scan, or with a full page. */
     SlicedSearch unbounded() {
-        return new SlicedSearch(sessions, maintenance, retained, delayed, false);
+        return new SlicedSearch(sessions, maintenance, retained, delayed, outbox, false);
     }
 
     /** Runs the slice, and returns its matches and the cursor of the next one. */
@@ -108,7 +119,39 @@ public final class SlicedSearch {
                         return 1;
                     });
         }
-        return delayed(slice, (DelayedQuery) query);
+        return query instanceof UserDataQuery wanted ? userData(slice, wanted) : delayed(slice, (DelayedQuery) query);
+    }
+
+    private Result.RankedSlice userData(MaintenanceCommand.RankSlice slice, UserDataQuery query) {
+        Scan<UserDataQuery.Item> scan = new Scan<>(slice, query);
+        UserDataMatcher matcher = new UserDataMatcher(query, this);
+        SessionStore store = sessions.store();
+        return switch (query.kind()) {
+            case SESSIONS ->
+                scanSessions(
+                        scan, "*", entry -> false, entry -> scan.offer(matcher.ofSession(store.peek(entry.slot()))));
+            case DEAD_LETTERS ->
+                scanSessions(
+                        scan,
+                        SessionKind.SINK_QUEUE.clientId(DeniedQueue.NAME_PREFIX),
+                        entry -> false,
+                        entry -> scan.offer(matcher.ofQueue(store.peek(entry.slot()))));
+            case DELAYED ->
+                scan.run(
+                        delayedAfter(slice.after()),
+                        entry -> entry.getKey().toCursor(),
+                        entry -> false,
+                        entry -> scan.offer(matcher.ofDelayed(entry.getKey(), entry.getValue())));
+            case DUE ->
+                scan.run(
+                        outbox.entries()
+                                .tailMap(slice.after().isEmpty() ? 0 : Long.parseLong(slice.after()), false)
+                                .entrySet()
+                                .iterator(),
+                        entry -> entry.getKey().toString(),
+                        entry -> false,
+                        entry -> scan.offer(matcher.ofDue(entry.getKey(), entry.getValue())));
+        };
     }
 
     private Result.RankedSlice sessions(
@@ -266,12 +309,15 @@ public final class SlicedSearch {
                 from.apply(start), idOf, client -> !idOf.apply(client).startsWith(prefix) || ends.test(client), visit);
     }
 
+    private Iterator<Map.Entry<DelayedKey, DelayedMessage>> delayedAfter(String cursor) {
+        Map<DelayedKey, DelayedMessage> rest =
+                cursor.isEmpty() ? delayed.messages() : delayed.messages().tailMap(DelayedKey.ofCursor(cursor), false);
+        return rest.entrySet().iterator();
+    }
+
     private Result.RankedSlice delayed(MaintenanceCommand.RankSlice slice, DelayedQuery query) {
-        Map<DelayedKey, DelayedMessage> rest = slice.after().isEmpty()
-                ? delayed.messages()
-                : delayed.messages().tailMap(DelayedKey.ofCursor(slice.after()), false);
         Scan<DelayedQuery.Item> scan = new Scan<>(slice, query);
-        return scan.run(rest.entrySet().iterator(), entry -> entry.getKey().toCursor(), entry -> false, entry -> {
+        return scan.run(delayedAfter(slice.after()), entry -> entry.getKey().toCursor(), entry -> false, entry -> {
             if (query.includes(entry.getValue())) {
                 scan.found.add(DelayedQuery.Item.of(entry.getKey(), entry.getValue()));
             }
@@ -355,6 +401,14 @@ public final class SlicedSearch {
                             query.order(),
                             max,
                             bound == null ? null : query.itemType().cast(bound));
+        }
+
+        /** Adds a match unless it is null, and returns one step. */
+        int offer(@Nullable T match) {
+            if (match != null) {
+                found.add(match);
+            }
+            return 1;
         }
 
         /**

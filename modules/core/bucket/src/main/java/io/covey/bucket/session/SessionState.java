@@ -213,8 +213,7 @@ public final class SessionState implements EventSubject, LastConnections.Holder 
         return expirySeconds;
     }
 
-    @Nullable
-    Will will() {
+    public @Nullable Will will() {
         return will;
     }
 

@@ -39,6 +39,7 @@ import io.covey.routing.RouteRequest;
 import io.covey.routing.Subscription;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 
@@ -384,6 +385,7 @@ final class CommandSamples extends Samples<Command> {
                 new RankedQuery.RetainedLevel("a/", "b"),
                 new GroupQueuesQuery(GROUP, "t"),
                 new DeclaredGroupsQuery(),
+                new UserDataQuery(UserDataQuery.Kind.DELAYED, new TreeSet<>(List.of("u"))),
                 new DelayedQuery("a/#", "c"))) {
             add(query.getClass().getSimpleName(), new MaintenanceCommand.Rank(query, 302));
         }

@@ -49,6 +49,11 @@ public interface ClusterAccounts {
         public User(@Nullable String hash, boolean isDeleted, @Nullable String rules) {
             this(hash, isDeleted, rules, false, Map.of(), List.of());
         }
+
+        /** Returns whether an operator has deleted the user. One that is not loaded has {@link #isDeleted}, and no rule. */
+        public boolean isTombstone() {
+            return isDeleted && !"".equals(rules);
+        }
     }
 
     /**

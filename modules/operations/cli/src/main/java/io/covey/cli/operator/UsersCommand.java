@@ -12,6 +12,8 @@ import io.covey.api.UsersApi;
 import io.covey.api.UsersApi.ImportChange;
 import io.covey.api.UsersApi.ImportTally;
 import io.covey.api.UsersApi.User;
+import io.covey.api.UsersApi.UserDeleted;
+import io.covey.api.UsersApi.UserDeletion;
 import io.covey.api.UsersApi.UserFields;
 import io.covey.api.UsersApi.UserImport;
 import io.covey.api.UsersApi.UserList;
@@ -39,9 +41,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -75,8 +79,9 @@ public final class UsersCommand extends AdminCommand {
             index = "0",
             arity = "0..1",
             paramLabel = "ACTION",
-            description = "list (default); add: set a password, and rules or roles; change: set only rules,"
-                    + " roles or attributes; delete; reset: use the password file again; import")
+            description =
+                    "list (default); add: set a password, and rules or roles; change: set only rules,"
+                            + " roles or attributes; delete: also its sessions and messages; reset: use the password file again; import")
     Action action = Action.LIST;
 
     @Parameters(
@@ -117,7 +122,7 @@ public final class UsersCommand extends AdminCommand {
     @Option(
             names = "--confirm",
             paramLabel = "TOKEN",
-            description = "with --prune: delete only what the dry run that printed this token has listed")
+            description = "with delete or --prune: delete only what the dry run that printed this token has listed")
     @Nullable
     String confirm;
 
@@ -149,7 +154,9 @@ public final class UsersCommand extends AdminCommand {
 
     @Override
     protected Duration timeout() {
-        return action == Action.IMPORT ? IMPORT_TIMEOUT : super.timeout();
+        return action == Action.IMPORT || action == Action.DELETE || action == Action.RESET
+                ? IMPORT_TIMEOUT
+                : super.timeout();
     }
 
     @Override
@@ -178,8 +185,8 @@ public final class UsersCommand extends AdminCommand {
         if (action != Action.IMPORT && action != Action.CHANGE && action != Action.DELETE) {
             preview.requireUnused("the action import, change or delete");
         }
-        if (confirm != null && !prune) {
-            throw new ConfigurationException("--confirm requires --prune");
+        if (confirm != null && !prune && action != Action.DELETE) {
+            throw new ConfigurationException("--confirm requires --prune, or the action delete");
         }
         return switch (action) {
             case LIST -> list();
@@ -221,7 +228,9 @@ public final class UsersCommand extends AdminCommand {
                 .column("NAME", User::name)
                 .column(
                         "SOURCE",
-                        user -> user.deleted() ? "deleted" : user.source() + (user.noPassword() ? ", no password" : ""))
+                        user -> user.deleted()
+                                ? "deleted" + (user.deletionIncomplete() == null ? "" : ", incomplete")
+                                : user.source() + (user.noPassword() ? ", no password" : ""))
                 .column("ROLES", User::roles)
                 .column("RULES", User::rules)
                 .column(
@@ -313,16 +322,44 @@ public final class UsersCommand extends AdminCommand {
     }
 
     private int delete() throws InterruptedException {
-        UserPath user = new UserPath(user());
-        ChangePreview.Change deletion = () -> report(client().send(UsersApi.DELETE, user), "deleted the user " + name);
-        if (!preview.isAwaited()) {
-            return deletion.make();
+        if (!preview.isDryRun() && (confirm != null || !preview.isAwaited())) {
+            return delete(confirm);
         }
-        if (preview.isDryRun()) {
-            client().send(UsersApi.SHOW, user); // fails if there is no such user
+        UserDeleted found = send(new Confirmation(true, confirm)).value();
+        Effect effect = Objects.requireNonNull(found.effect());
+        Map<String, Long> counts = new LinkedHashMap<>(Map.of(Effect.CLIENTS, countClients(user())));
+        counts.putAll(effect.counts());
+        found.status().warnings().forEach(warning -> System.err.println("covey: warning: " + printable(warning)));
+        if (!json()) {
+            Objects.requireNonNullElse(found.sessions(), List.<String>of())
+                    .forEach(clientId -> System.out.println("would delete the session " + printable(clientId)));
         }
-        return preview.run(
-                json(), new TreeMap<>(Map.of(Effect.USERS, 1L, Effect.CLIENTS, countClients(user.user()))), deletion);
+        return preview.run(json(), new Effect(counts, effect.confirm(), null), () -> delete(effect.confirm()));
+    }
+
+    private int delete(@Nullable String token) throws InterruptedException {
+        ApiResponse<UserDeleted> response = send(new Confirmation(false, token));
+        return report(
+                response,
+                response.value().status(),
+                "deleted the user " + name + describeData(response.value().effect()));
+    }
+
+    private ApiResponse<UserDeleted> send(Confirmation step) throws InterruptedException {
+        ApiResponse<UserDeleted> response = client().send(UsersApi.DELETE, new UserDeletion(user(), step));
+        String error = response.json().getString("error");
+        if (error != null) { // a long request has sent its status before it failed
+            throw new ConfigurationException(error);
+        }
+        return response;
+    }
+
+    /** Describes the data of deleted users, or returns the empty string if they have none. */
+    private static String describeData(@Nullable Effect effect) {
+        Map<String, Long> data = new LinkedHashMap<>(effect == null ? Map.of() : effect.counts());
+        data.keySet().removeAll(Set.of(Effect.USERS, Effect.ROLES));
+        data.values().removeIf(count -> count == 0);
+        return data.isEmpty() ? "" : ", with " + Effect.describe(data);
     }
 
     /** Counts the connected clients of a user. The search also finds longer names, so its results are compared again. */
@@ -416,7 +453,10 @@ public final class UsersCommand extends AdminCommand {
         StringBuilder text = new StringBuilder();
         text.append(result.dryRun() ? "dry run, nothing was changed; would import " : "imported ");
         text.append(result.imported()).append(result.imported() == 1 ? " user" : " users");
-        return text + describe(": ", result.users()) + describe("; roles: ", result.roles());
+        return text
+                + describe(": ", result.users())
+                + describeData(result.effect())
+                + describe("; roles: ", result.roles());
     }
 
     /** Returns the empty string if all counts are 0. */

@@ -113,16 +113,25 @@ public final class ChangePreview {
      * Call it only if the effect {@link #isAwaited}.
      */
     public int run(boolean json, Map<String, Long> counts, Change deletion) throws InterruptedException {
-        Effect effect = new Effect(counts, null, null);
-        String text = "this would affect " + Effect.describe(counts);
+        return run(json, new Effect(counts, null, null), deletion);
+    }
+
+    /** Like {@link #run(boolean, Map, Change)}, for a node's dry run. It also asks before sessions or messages are deleted. */
+    public int run(boolean json, Effect effect, Change deletion) throws InterruptedException {
+        String text = "this would affect " + Effect.describe(effect.counts());
         if (dryRun) {
             System.out.println(
                     json
                             ? ApiJson.format(JsonObject.of("effect", ApiJson.toJson(effect)))
                             : "dry run, nothing was changed; " + text);
+            if (!json && effect.confirm() != null) {
+                System.err.println(
+                        "covey: to affect no more than this, replace --dry-run with --confirm " + effect.confirm());
+            }
             return 0;
         }
-        if (effect.count(Effect.CLIENTS) == 0) {
+        if (Stream.of(Effect.CLIENTS, Effect.SESSIONS, Effect.DELAYED, Effect.DEAD_LETTERS)
+                .allMatch(kind -> effect.count(kind) == 0)) {
             return deletion.make();
         }
         System.err.println("covey: " + text);

@@ -1,14 +1,19 @@
 package io.covey.management.admin;
 
+import io.covey.admin.DeletionPolicy;
 import io.covey.admin.Users;
 import io.covey.auth.AuthenticatorChain;
+import io.covey.auth.Tenancy;
 import io.covey.auth.password.PasswordFile;
 import io.covey.config.AccessKeys;
 import io.covey.config.Configuration;
 import io.covey.config.Key;
 import io.covey.config.ListenerKeys;
+import io.covey.config.TenantKeys;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Knows the listeners that have their own password or ACL file, and warns where a change has no effect. */
@@ -41,6 +46,22 @@ final class AccessScope {
     Stream<PasswordFile> files() {
         return Stream.concat(
                 Stream.of(chain.passwordFile()), withPasswordFile().stream().map(chain::passwordFile));
+    }
+
+    boolean isInFile(String user) {
+        return files().anyMatch(file -> file.has(user));
+    }
+
+    DeletionPolicy deletionPolicy(Predicate<String> isInFile, boolean awaitsCleanUp) {
+        String attribute = chain.configuration().get(TenantKeys.ATTRIBUTE);
+        return new DeletionPolicy(
+                isInFile,
+                hasExternalUsers(),
+                attributes -> {
+                    String tenant = Tenancy.tenantIn(attributes, attribute);
+                    return tenant == null ? Map.of() : Map.of(attribute, tenant);
+                },
+                awaitsCleanUp);
     }
 
     /** Returns the first password file that has the user, or else the node-wide one. */
@@ -146,13 +167,17 @@ final class AccessScope {
                         + ", whose clients are therefore refused; run `covey users change USER --role ROLE`");
     }
 
-    /** @param widening the warnings about the user's lost rules, which matter only if it can still authenticate */
-    List<String> ofDeletion(String user, List<String> widening) {
+    /** Returns the warnings about a user that is about to be deleted. */
+    List<String> ofDeletion(Users.Entry deleted) {
+        String user = deleted.name();
         List<String> warnings = new ArrayList<>();
-        if (hasExternalUsers()) {
+        boolean hadOnlyPassword = !deleted.isStored()
+                || (deleted.hasPassword()
+                        && deleted.rules().isEmpty()
+                        && deleted.roles().isEmpty());
+        if (hasExternalUsers() && hadOnlyPassword && !isInFile(user)) {
             warnings.add("'" + user + "' can still connect if another authentication method knows it, such as a"
                     + " certificate or a JWT; `covey ban user` prevents that");
-            warnings.addAll(widening);
         }
         if (chain.admitsAnonymous()) {
             warnings.add("the clients of '" + user + "' can still connect anonymously; see auth.allow-anonymous");

@@ -31,6 +31,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -93,7 +94,7 @@ public final class AdminRequests {
     /** Continues on the event loop with the result of a task. A failure becomes the error response. */
     <T> void await(RoutingContext context, CompletableFuture<T> task, Consumer<T> then) {
         Future.fromCompletionStage(task, context.vertx().getOrCreateContext())
-                .onComplete(then::accept, failure -> fail(context, failure));
+                .onComplete(then::accept, failure -> context.fail(errorOf(failure)));
     }
 
     /** Responds with the result of a query. */
@@ -103,10 +104,15 @@ public final class AdminRequests {
 
     /** Stores a change, and responds with its result once the running nodes have applied it. */
     <T, R> void change(Reply<R> reply, Function<AuditNotes, T> change, BiFunction<T, ChangeStatus, R> response) {
+        changeThen(reply, change, (outcome, status) -> reply.send(response.apply(outcome, status)));
+    }
+
+    /** Stores a change, and continues once the running nodes have applied it. */
+    <T> void changeThen(Reply<?> reply, Function<AuditNotes, T> change, BiConsumer<T, ChangeStatus> then) {
         AuditNotes notes = new AuditNotes();
         runExclusively(reply.context(), () -> withAccessWarning(notes, change), outcome -> {
             notes.applyTo(reply.context());
-            applyEverywhere(result -> reply.send(response.apply(outcome, status(result, notes))));
+            applyEverywhere(result -> then.accept(outcome, status(result, notes)));
         });
     }
 
@@ -156,18 +162,19 @@ public final class AdminRequests {
         clusterRpc.ask(SYNC, RpcMethod.EMPTY, answers -> done.accept(ChangeResult.of(answers, roster.down(answers))));
     }
 
-    private void fail(RoutingContext context, Throwable failure) {
+    /** Counts the failure of a task, and converts it to its error response. */
+    Throwable errorOf(Throwable failure) {
         Throwable cause = Responses.causeOf(failure);
         if (cause instanceof ConfigurationException) {
-            context.fail(new ApiException(String.valueOf(cause.getMessage())));
+            return new ApiException(String.valueOf(cause.getMessage()));
         } else if (cause instanceof StoreFullException) {
             metrics.meters().counter(Metric.ADMIN_FAILURES, "limit").increment();
-            context.fail(new ApiException(String.valueOf(cause.getMessage())));
+            return new ApiException(String.valueOf(cause.getMessage()));
         } else if (cause instanceof StoreUnavailableException) {
             metrics.meters().counter(Metric.ADMIN_FAILURES, "unavailable").increment();
-            context.fail(new ApiException(RunningBroker.UNAVAILABLE, String.valueOf(cause.getMessage())));
+            return new ApiException(RunningBroker.UNAVAILABLE, String.valueOf(cause.getMessage()));
         } else {
-            context.fail(cause);
+            return cause;
         }
     }
 }

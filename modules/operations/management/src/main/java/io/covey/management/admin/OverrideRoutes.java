@@ -34,6 +34,7 @@ import io.covey.connection.spi.Permissions;
 import io.covey.management.access.AccessGuard;
 import io.covey.management.audit.AuditLog;
 import io.covey.management.audit.AuditNotes;
+import io.covey.management.confirm.Counts;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
@@ -73,10 +74,16 @@ public final class OverrideRoutes implements Routes {
     private final SettingsRoutes unreplicated;
     private final AuthenticatorChain chain;
     private final AccessScope scope;
+    private final UserDeletions deletions;
 
     /** @param unreplicated changes the log level while the stored state is unreachable */
     public OverrideRoutes(
-            AdminRequests requests, RunningSettings settings, SettingsRoutes unreplicated, AuthenticatorChain chain) {
+            AdminRequests requests,
+            RunningSettings settings,
+            SettingsRoutes unreplicated,
+            AuthenticatorChain chain,
+            UserDeletions deletions) {
+        this.deletions = deletions;
         this.chain = chain;
         this.scope = new AccessScope(chain, requests.state.users());
         this.requests = requests;
@@ -307,7 +314,13 @@ public final class OverrideRoutes implements Routes {
         String caller = AuditLog.who(context);
         AuditNotes notes = new AuditNotes();
         requests.run(
-                context, () -> StateDocument.parse(document, requests.state, chain.passwordFile(), caller), parsed -> {
+                context,
+                () -> StateDocument.parse(
+                        document,
+                        requests.state.newImport(deletions.policy(scope::isInFile)),
+                        chain.passwordFile(),
+                        caller),
+                parsed -> {
                     if (parsed.settings().isEmpty()) {
                         storeRecords(reply, parsed, notes.warnings());
                     } else {
@@ -337,7 +350,7 @@ public final class OverrideRoutes implements Routes {
                 ApiJson.toJson(counts).stream()
                         .map(count -> count.getKey() + "=" + count.getValue())
                         .collect(Collectors.joining(" ", "imports ", "")));
-        requests.change(
+        requests.changeThen(
                 reply,
                 notes -> {
                     List<String> firstPasswords = records.firstPasswords();
@@ -348,6 +361,11 @@ public final class OverrideRoutes implements Routes {
                     notes.warn(widening);
                     return counts;
                 },
-                (imported, status) -> new StateImported(imported, ignored.isEmpty() ? null : ignored, status));
+                (imported, status) -> deletions
+                        .complete(records.deletedUsers(), status, new Counts(List.of()))
+                        .onComplete(
+                                done -> reply.send(
+                                        new StateImported(imported, ignored.isEmpty() ? null : ignored, status)),
+                                reply::fail));
     }
 }

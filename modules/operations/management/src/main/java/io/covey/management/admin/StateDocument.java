@@ -104,11 +104,11 @@ final class StateDocument {
     /**
      * Validates a document, and stores nothing.
      *
+     * @param records receives the users, roles, bans and tokens
      * @param file this node's password file
      * @param caller the author of the bans that name none
      */
-    static Parsed parse(ImportRequest document, Administration state, PasswordFile file, String caller) {
-        StateImport records = state.newImport();
+    static Parsed parse(ImportRequest document, StateImport records, PasswordFile file, String caller) {
         document.roles().forEach(records::addRole);
         List<StateImport.User> users = document.users().stream()
                 .map(user -> new StateImport.User(

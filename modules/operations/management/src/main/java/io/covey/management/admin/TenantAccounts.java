@@ -79,7 +79,10 @@ public final class TenantAccounts {
                         () -> {
                             List<Users.Entry> first =
                                     found.stream().limit(USERS_MAX).toList();
-                            users.deleteAll(first);
+                            // The tenant's data is gone already.
+                            users.delete(
+                                    first.stream().map(Users.Entry::name).toList(),
+                                    scope.deletionPolicy(scope::isInFile, false));
                             List<ApiTokens.Token> own = tokensOf(tenant)
                                     .filter(token ->
                                             token.grant().topics().stream().allMatch(tenant::owns))

@@ -43,12 +43,14 @@ final class UserImports {
     private final AdminRequests requests;
     private final AccessScope scope;
     private final Users users;
+    private final UserDeletions deletions;
 
     /** Hashes imported passwords, which would delay bans on the administration's thread. Its thread exits when idle. */
     private final Executor importer = new ThreadPoolExecutor(
             0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), AuthThreadPool.named("covey-import"));
 
-    UserImports(AdminRequests requests, AccessScope scope) {
+    UserImports(AdminRequests requests, AccessScope scope, UserDeletions deletions) {
+        this.deletions = deletions;
         this.requests = requests;
         this.scope = scope;
         this.users = requests.state.users();
@@ -76,17 +78,21 @@ final class UserImports {
                         text -> users.readImport(text, options, () -> System.nanoTime() - deadline > 0), importer);
         requests.await(reply.context(), parsed, file -> {
             if (removal.isDryRun()) {
-                requests.read(reply, () -> preview(file, request.prune() ? removal : null));
+                preview(file, request.prune() ? removal : null, reply);
             } else {
-                requests.change(
-                        reply,
-                        notes -> store(file, removal, notes),
-                        (plan, status) -> response(
-                                file,
-                                plan,
-                                false,
-                                request.prune() ? new Effect(deletions(plan).toMap(), null, null) : null,
-                                status));
+                requests.changeThen(reply, notes -> store(file, removal, notes), (plan, status) -> {
+                    Counts counts = deletions(plan);
+                    deletions
+                            .complete(plan.users(Outcome.DELETED), status, counts)
+                            .onComplete(
+                                    done -> reply.send(response(
+                                            file,
+                                            plan,
+                                            false,
+                                            request.prune() ? new Effect(counts.toMap(), null, null) : null,
+                                            status)),
+                                    reply::fail);
+                });
             }
         });
     }
@@ -107,15 +113,20 @@ final class UserImports {
                 request.confirmation().dryRun());
     }
 
-    private UsersImported preview(UserFile file, @Nullable Removal pruning) {
+    private void preview(UserFile file, @Nullable Removal pruning, Reply<UsersImported> reply) {
         AuditNotes notes = new AuditNotes();
-        UserImportPlan plan = plan(file, notes);
-        Effect effect = null;
-        if (pruning != null) {
+        requests.run(reply.context(), () -> plan(file, notes), plan -> {
+            ChangeStatus status = ChangeStatus.ofDryRun(notes.warnings());
+            if (pruning == null) {
+                reply.send(response(file, plan, true, null, status));
+                return;
+            }
             countDeletions(plan, pruning.counts());
-            effect = pruning.finish();
-        }
-        return response(file, plan, true, effect, ChangeStatus.ofDryRun(notes.warnings()));
+            deletions
+                    .count(plan.users(Outcome.DELETED), pruning.counts())
+                    .onComplete(
+                            sessions -> reply.send(response(file, plan, true, pruning.finish(), status)), reply::fail);
+        });
     }
 
     private static Counts deletions(UserImportPlan plan) {
@@ -133,14 +144,16 @@ final class UserImports {
     }
 
     private UserImportPlan plan(UserFile file, AuditNotes notes) {
-        UserImportPlan plan = users.planImport(file, name -> scope.files().anyMatch(passwords -> passwords.has(name)));
+        UserImportPlan plan = users.planImport(file, deletions.policy(scope::isInFile));
         notes.warn(file.warnings());
         if (file.hasNamespaces() && !Tenancy.readsImports(requests.started.get(TenantKeys.ATTRIBUTE))) {
             notes.warn(List.of("the namespaces of these users are not isolated; set tenancy.attribute=tns"));
         }
         notes.warn(scope.ofFirstPasswords(plan.firstPasswords()));
-        plan.users(Outcome.DELETED).forEach(name -> notes.warn(scope.ofDeletion(name, List.of())));
-        notes.warn(plan.widening(scope.hasExternalUsers()));
+        List<String> deleted = plan.users(Outcome.DELETED);
+        users.describeAll(deleted).forEach(user -> notes.warn(scope.ofDeletion(user)));
+        notes.warn(deleted.isEmpty() ? List.of() : deletions.warnings());
+        notes.warn(plan.widening());
         return plan;
     }
 

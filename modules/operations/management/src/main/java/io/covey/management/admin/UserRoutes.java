@@ -10,15 +10,20 @@ import io.covey.api.UsersApi.RoleList;
 import io.covey.api.UsersApi.RolePath;
 import io.covey.api.UsersApi.RoleUpdate;
 import io.covey.api.UsersApi.User;
+import io.covey.api.UsersApi.UserDeleted;
+import io.covey.api.UsersApi.UserDeletion;
 import io.covey.api.UsersApi.UserFields;
 import io.covey.api.UsersApi.UserList;
 import io.covey.api.UsersApi.UserPath;
 import io.covey.api.UsersApi.UserQuery;
 import io.covey.api.UsersApi.UserSaved;
 import io.covey.api.UsersApi.UserUpdate;
+import io.covey.api.confirm.Effect;
 import io.covey.auth.AuthenticatorChain;
 import io.covey.config.Configuration;
 import io.covey.management.audit.AuditNotes;
+import io.covey.management.confirm.Counts;
+import io.covey.management.confirm.Removal;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
@@ -26,6 +31,7 @@ import io.covey.management.http.Routes;
 import io.covey.redaction.SecretAttributes;
 import io.covey.rpc.ClusterRpc;
 import io.covey.rpc.RpcMethod;
+import io.vertx.core.Future;
 import io.vertx.ext.web.Router;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -33,6 +39,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The routes for MQTT users and their roles. */
@@ -52,28 +59,28 @@ public final class UserRoutes implements Routes {
     private final AuthenticatorChain chain;
     private final Users users;
     private final AccessScope scope;
+    private final UserDeletions deletions;
 
     private record UserLookup(String user) {}
 
     private record UserFound(boolean inFile) {}
 
-    public UserRoutes(AdminRequests requests, ClusterRpc clusterRpc, AuthenticatorChain chain) {
+    public UserRoutes(
+            AdminRequests requests, ClusterRpc clusterRpc, AuthenticatorChain chain, UserDeletions deletions) {
+        this.deletions = deletions;
         this.requests = requests;
         this.clusterRpc = clusterRpc;
         this.chain = chain;
         this.users = requests.state.users();
         this.scope = new AccessScope(chain, users);
-        clusterRpc.on(
-                HAS_USER,
-                (request, reply) ->
-                        reply.accept(new UserFound(scope.files().anyMatch(file -> file.has(request.user())))));
+        clusterRpc.on(HAS_USER, (request, reply) -> reply.accept(new UserFound(scope.isInFile(request.user()))));
     }
 
     @Override
     public void mount(Router router) {
         new ApiRouter(router)
                 .on(UsersApi.LIST, this::list)
-                .on(UsersApi.IMPORT, new UserImports(requests, scope)::handle)
+                .on(UsersApi.IMPORT, new UserImports(requests, scope, deletions)::handle)
                 .on(UsersApi.AUTHENTICATION, reply -> reply.send(chains()))
                 .on(UsersApi.SHOW, this::show)
                 .on(UsersApi.SAVE, this::put)
@@ -151,6 +158,7 @@ public final class UserRoutes implements Routes {
                 user.isStored() ? "cluster" : "file",
                 user.isInFile(),
                 user.isDeleted(),
+                user.isBeingDeleted() ? true : null,
                 user.roles(),
                 user.rules(),
                 user.exists() && !user.hasPassword() && !user.isInFile(),
@@ -248,41 +256,123 @@ public final class UserRoutes implements Routes {
                 .toList();
     }
 
-    private void delete(UserPath path, Reply<ChangeStatus> reply) {
-        String name = path.user();
+    private void delete(UserDeletion request, Reply<UserDeleted> reply) {
+        String name = request.user();
         EntityTags.IfMatch condition = EntityTags.ifMatch(reply.context());
+        Removal removal = new Removal(
+                reply,
+                request.confirmation(),
+                List.of("user", name),
+                "deletes the user " + name,
+                System.currentTimeMillis(),
+                Effect.USERS);
+        removal.allowNewMessages(true); // nobody could ever receive them
         clusterRpc.ask(HAS_USER, new UserLookup(name), answers -> {
             boolean isInAFile = answers.all().stream().anyMatch(UserFound::inFile);
-            requests.change(reply, notes -> {
-                Users.Entry before = describe(name, condition);
-                if (!isInAFile && !before.isInFile() && !before.isStored()) {
-                    throw new ApiException(AdminRequests.CONFLICT, "there is no user '" + name + "'");
+            requests.run(reply.context(), () -> describe(name, condition), user -> {
+                boolean isKnown = isInAFile || user.isInFile() || user.isStored();
+                List<String> sessions = new ArrayList<>();
+                if (removal.isDryRun() || removal.isConfirmed()) {
+                    removal.keepAlive();
                 }
-                notes.warn(scope.ofDeletion(name, users.delete(name, isInAFile || before.isInFile())));
-                notes.addList(RULES, before.rules(), List.of());
-                notes.addList(ROLES, before.roles(), List.of());
+                requireKnown(name, isKnown)
+                        .compose(known -> removal.survey(counts -> {
+                            counts.add(Effect.USERS, 1);
+                            return deletions.count(List.of(name), counts).onSuccess(sessions::addAll);
+                        }))
+                        .onComplete(
+                                covered -> {
+                                    if (removal.isDryRun()) {
+                                        List<String> warnings = Stream.concat(
+                                                        scope.ofDeletion(user).stream(), deletions.warnings().stream())
+                                                .toList();
+                                        reply.send(new UserDeleted(
+                                                sessions, removal.finish(), ChangeStatus.ofDryRun(warnings)));
+                                    } else {
+                                        delete(name, isInAFile, condition, removal, reply);
+                                    }
+                                },
+                                removal::fail);
             });
         });
+    }
+
+    /** A name that has data counts as a user, such as one that was removed from a password file. */
+    private Future<?> requireKnown(String name, boolean isKnown) {
+        Counts found = new Counts(List.of());
+        return isKnown
+                ? Future.succeededFuture()
+                : deletions.count(List.of(name), found).map(sessions -> {
+                    if (found.toMap().values().stream().allMatch(count -> count == 0)) {
+                        throw new ApiException(AdminRequests.CONFLICT, "there is no user '" + name + "'");
+                    }
+                    return sessions;
+                });
+    }
+
+    private void delete(
+            String name, boolean isInAFile, EntityTags.IfMatch condition, Removal removal, Reply<UserDeleted> reply) {
+        requests.changeThen(
+                reply,
+                notes -> {
+                    beginDeletion(describe(name, condition), isInAFile, notes);
+                    return name;
+                },
+                (deleted, status) -> {
+                    removal.counts().add(Effect.USERS, 1);
+                    deletions
+                            .complete(List.of(name), status, removal.counts())
+                            .onComplete(
+                                    done -> reply.send(new UserDeleted(null, removal.finish(), status)), removal::fail);
+                });
+    }
+
+    private void beginDeletion(Users.Entry before, boolean isInAFile, AuditNotes notes) {
+        users.delete(List.of(before.name()), deletions.policy(name -> isInAFile || before.isInFile()));
+        notes.warn(scope.ofDeletion(before));
+        notes.warn(deletions.warnings());
+        notes.addList(RULES, before.rules(), List.of());
+        notes.addList(ROLES, before.roles(), List.of());
     }
 
     private void reset(UserPath path, Reply<ChangeStatus> reply) {
         String name = path.user();
         EntityTags.IfMatch condition = EntityTags.ifMatch(reply.context());
-        requests.change(reply, notes -> {
-            Users.Entry before = describe(name, condition);
-            if (!before.isStored()) {
-                throw new ApiException(
-                        AdminRequests.NOT_FOUND, "the cluster stores nothing about the user '" + name + "'");
-            }
-            List<String> widening = users.delete(name, false);
-            notes.warn(before.isInFile() ? widening : scope.ofDeletion(name, widening));
-            if (before.isInFile() && (before.isDeleted() || before.hasPassword())) {
-                notes.warn(List.of("'" + name + "' can connect with the password in the password file again"));
-            }
-            notes.addList(RULES, before.rules(), List.of());
-            notes.addList(ROLES, before.roles(), List.of());
-            notes.addValue("source", "cluster", before.isInFile() ? "file" : null);
-        });
+        clusterRpc.ask(
+                HAS_USER,
+                new UserLookup(name),
+                answers -> requests.changeThen(
+                        reply,
+                        notes -> reset(
+                                describe(name, condition),
+                                answers.all().stream().anyMatch(UserFound::inFile),
+                                notes),
+                        (deleted, status) -> deletions
+                                .complete(deleted ? List.of(name) : List.of(), status, new Counts(List.of()))
+                                .onComplete(done -> reply.send(status), reply::fail)));
+    }
+
+    /** Returns whether the reset deletes the user, because nothing else knows it. */
+    private boolean reset(Users.Entry before, boolean isInAFile, AuditNotes notes) {
+        String name = before.name();
+        if (!before.isStored()) {
+            throw new ApiException(AdminRequests.NOT_FOUND, "the cluster stores nothing about the user '" + name + "'");
+        }
+        notes.addValue("source", "cluster", before.isInFile() ? "file" : null);
+        if (!before.isDeleted() && !before.isInFile() && !isInAFile && !scope.hasExternalUsers()) {
+            beginDeletion(before, false, notes);
+            return true;
+        }
+        notes.warn(users.reset(name));
+        if (before.isInFile() && (before.isDeleted() || before.hasPassword())) {
+            notes.warn(List.of("'" + name + "' can connect with the password in the password file again"));
+        } else if (!before.isInFile() && scope.hasExternalUsers()) {
+            notes.warn(List.of(
+                    "'" + name + "' keeps its sessions, and can connect if another authentication method knows it"));
+        }
+        notes.addList(RULES, before.rules(), List.of());
+        notes.addList(ROLES, before.roles(), List.of());
+        return false;
     }
 
     private RoleList roles() {

@@ -88,8 +88,8 @@ class AccessChangesTest {
         assertThat(node.accepts("tcp", "urn:lock", "")).isFalse();
         JsonObject export = node.send(200, "GET /export");
 
-        assertThat(node.warnings("DELETE /users/urn:lock")).contains("can still connect", "no longer has rules");
-        node.send(404, "GET /users/urn:lock");
+        assertThat(node.warnings("DELETE /users/urn:lock")).isEmpty();
+        assertThat(node.send(200, "GET /users/urn:lock").getBoolean("deleted")).isTrue();
 
         node.send(200, "POST /import " + export);
         assertThat(node.send(200, "GET /acl/test?topic=door&user=urn:lock").getString("rule"))

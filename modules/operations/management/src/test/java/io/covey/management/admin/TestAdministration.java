@@ -44,6 +44,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -52,11 +53,12 @@ import java.util.stream.Collectors;
 final class TestAdministration implements RecordTransport, Administration.Node, RunningSettings {
     final TestPort port = new TestPort();
     volatile int format = FormatVersion.NEWEST;
+    final List<UserDataStep> steps = new CopyOnWriteArrayList<>();
 
     private final Bucket bucket = new Bucket(BucketLimits.DEFAULT);
     private final Administration state = new Administration(this, System::currentTimeMillis, true, this);
     private List<String> assignments;
-    private AuthenticatorChain chain;
+    AuthenticatorChain chain;
     private volatile Configuration effective;
     private long sequence;
 
@@ -71,10 +73,11 @@ final class TestAdministration implements RecordTransport, Administration.Node, 
         ExpectedNodes nodes = new ExpectedNodes("a:1", List.of(), () -> 1);
         AdminRequests requests = new AdminRequests(state, port.clusterRpc, nodes, port.metrics, effective);
         SettingsRoutes unreplicated = new SettingsRoutes(port.vertx, "a", port.clusterRpc, nodes, this);
+        UserDeletions deletions = new UserDeletions(requests, chain, steps);
         port.open(
                 new NamedOperators(),
-                new UserRoutes(requests, port.clusterRpc, chain),
-                new OverrideRoutes(requests, this, unreplicated, chain),
+                new UserRoutes(requests, port.clusterRpc, chain, deletions),
+                new OverrideRoutes(requests, this, unreplicated, chain, deletions),
                 new AclRoutes(state, chain, this, configuration -> SessionSettings.DEFAULT),
                 unreplicated);
     }

@@ -25,6 +25,8 @@ import io.covey.management.admin.RunningSettings;
 import io.covey.management.admin.SettingsRoutes;
 import io.covey.management.admin.TenantAccounts;
 import io.covey.management.admin.TokenRoutes;
+import io.covey.management.admin.UserDataStep;
+import io.covey.management.admin.UserDeletions;
 import io.covey.management.admin.UserRoutes;
 import io.covey.management.clients.ClientHistories;
 import io.covey.management.clients.ClientRoutes;
@@ -387,7 +389,8 @@ public final class ManagementPort {
         RunningSettings changed = changeable;
         AdminRequests requests =
                 new AdminRequests(administration.state(), rpc, roster, metrics, settings.configuration());
-        all.add(new UserRoutes(requests, rpc, administration.chain()));
+        UserDeletions deletions = new UserDeletions(requests, administration.chain(), UserDataStep.all(node));
+        all.add(new UserRoutes(requests, rpc, administration.chain(), deletions));
         all.add(new BanRoutes(requests));
         all.add(new TokenRoutes(requests));
         OverrideRoutes overrides = null;
@@ -395,7 +398,7 @@ public final class ManagementPort {
             SettingsRoutes unreplicated = new SettingsRoutes(vertx, settings.nodeName(), rpc, roster, changed);
             all.add(new SinkTestRoutes(settings.nodeName(), changed, settings.plugins()::sinkExtensions));
             all.add(new SourceTestRoutes(settings.nodeName(), changed, settings.plugins()::functions));
-            overrides = new OverrideRoutes(requests, changed, unreplicated, administration.chain());
+            overrides = new OverrideRoutes(requests, changed, unreplicated, administration.chain(), deletions);
             all.addAll(List.of(
                     overrides,
                     new AclRoutes(administration.state(), administration.chain(), changed, LimitReader::session),

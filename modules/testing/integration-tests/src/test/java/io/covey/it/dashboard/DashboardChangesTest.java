@@ -132,6 +132,7 @@ class DashboardChangesTest extends DashboardFixture {
             browser.go("users");
             browser.named("Delete").click();
             browser.awaitText("This affects 1 connected client");
+            browser.awaitText("This deletes 1 user, 0 sessions");
             browser.named("Cancel").click();
 
             assertThat(covey(0, node, "users delete aaron --dry-run")).contains("1 client, 1 user");

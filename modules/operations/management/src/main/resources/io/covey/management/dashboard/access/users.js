@@ -7,6 +7,7 @@ import {Answered, Badge, Card, Field, Notice, Said, Table, Title} from '../commo
 import {Change, linesOf} from '../common/change.js';
 import {useCursor} from '../common/controls.js';
 import {effectOf} from '../common/effect.js';
+import {Removal, target} from '../common/removal.js';
 import {ConnectedClients} from './connected-clients.js';
 import {SetPassword} from './password.js';
 import {ImportUsers} from './user-import.js';
@@ -64,13 +65,18 @@ function EditUser({user, roles, done}) {
   <//>`;
 }
 
+/** @param {{warnings: string[]}} response */
+function warningsOf({warnings}) {
+  return warnings.map((warning) => html`<${Notice} kind="warning"><${Said} text=${warning} max=${400} /><//>`);
+}
+
 function UserActions({user, roles, done}) {
   return html`<div class="actions tight">
-    ${!user.deleted && html`<${EditUser} user=${user} roles=${roles} done=${done} /><${SetPassword} user=${user.name} done=${done} />
-      <${Change} text=${t('common.delete')} title=${t('users.deleteUser')} confirm=${t('common.delete')} kind="small danger" done=${done}
-        send=${() => ask(pathOf(user.name), {method: 'DELETE'})}><p><b><${Said} text=${user.name} /></b></p><p>${t('users.clientsNoLonger')}</p>
+    ${!user.deleted && html`<${EditUser} user=${user} roles=${roles} done=${done} /><${SetPassword} user=${user.name} done=${done} />`}
+    ${(!user.deleted || user.deletionIncomplete) && html`<${Removal} text=${t('common.delete')} title=${t('users.deleteUser')} done=${done}
+        targets=${[target('DELETE', pathOf(user.name))]} examples=${(response) => response.sessions ?? []} remark=${warningsOf}><p><b><${Said} text=${user.name} /></b></p><p>${t('users.clientsNoLonger')}</p>
         <${ConnectedClients} type="user" value=${user.name} /><//>`}
-    ${user.source === 'cluster' && (user.inFile || user.deleted) && html`<${Change} text=${t('configuration.reset')} confirm=${t('configuration.reset')} done=${done}
+    ${user.source === 'cluster' && (user.inFile || user.deleted) && !user.deletionIncomplete && html`<${Change} text=${t('configuration.reset')} confirm=${t('configuration.reset')} done=${done}
       send=${() => ask(`${pathOf(user.name)}/override`, {method: 'DELETE'})}><p>${t('users.resetEffect')}</p>
       <${ConnectedClients} type="user" value=${user.name} /><//>`}
   </div>`;
@@ -106,7 +112,7 @@ function Roles({found, users, mayChange}) {
 
 function Source({user}) {
   if (user.deleted) {
-    return html`<${Badge} kind="warning">${t('users.deleted')}<//>`;
+    return html`<${Badge} kind="warning">${user.deletionIncomplete ? t('users.deletionIncomplete') : t('users.deleted')}<//>`;
   }
   return user.source === 'cluster' ? html`<${Badge} kind="info">${t('users.cluster')}<//>` : html`<${Badge}>${t('configuration.file')}<//>`;
 }
