@@ -85,7 +85,7 @@ clusterSecret:
 # for the upgrade that turns encryption on, and while clusterSecret.required is false.
 clusterEncryption: ""
 
-# The newest format version that the cluster may write. Set 14 in the upgrade from Covey 0.5 to keep a
+# The newest format version that the cluster may write. Set 15 in the upgrade from Covey 0.6 to keep a
 # rollback possible, and auto afterwards. A version that was raised cannot be lowered (docs/guides/operate/upgrading.md).
 formatVersion: auto
 

@@ -76,7 +76,7 @@ YAML
     -f outside.yaml "${rclone[@]}"
   await_rollout
   weed_shell 's3.bucket.create -name backups' >&2
-  in_node covey sessions pump-1 --create --subscribe 'commands/pumps/#' >&2
+  in_node covey sessions pump-1 --create --first-user --subscribe 'commands/pumps/#' >&2
   send_orders 1 2
   eventually 120 has_commands 2
   documented 'kubectl -n mqtt create job first-backup --from=cronjob/mqtt-covey-backup'

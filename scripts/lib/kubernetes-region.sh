@@ -34,7 +34,7 @@ prepare_region() {
   documented 'helm get values mqtt --namespace mqtt -o yaml >mqtt-values.yaml'
   documented "PASSWORD=\$(kubectl -n mqtt get secret mqtt-covey-auth -o jsonpath='{.data.password}' | base64 -d)"
   in_node sh -ec 'seq "$1" | sed s/^/device-/ >/tmp/devices
-    covey sessions --import /tmp/devices --subscribe "fleet/all" --subscribe "commands/\${clientid}/#"
+    covey sessions --import /tmp/devices --first-user --subscribe "fleet/all" --subscribe "commands/\${clientid}/#"
     for number in $(seq "$2"); do covey publish fleet/all "confidential-$number"; done' sh "$region_sessions" "$region_broadcasts" >&2
 }
 

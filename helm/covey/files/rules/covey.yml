@@ -358,7 +358,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value | humanize }} queued messages are withheld, because the ACL denies them"
-          description: "They accumulate until the disk is full. The log names the clients and topics. Correct the ACL, or set access.denied-delivery=drop if it filters subscriptions on purpose."
+          description: "A change of the ACL has taken topics from subscribers, which the log names. The oldest messages are dropped when space runs out. Correct the ACL, or renew the subscriptions if the change was intended."
 
       - alert: CoveyMessagesDropped
         expr: sum by (namespace, job, reason) (rate(mqtt_messages_dropped_total{job="covey", reason!~"expired|slow_reader|deleted"}[5m])) > 0

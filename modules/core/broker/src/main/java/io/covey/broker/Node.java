@@ -38,11 +38,13 @@ import io.covey.broker.spi.NodeEvents;
 import io.covey.broker.spi.NodeSettings;
 import io.covey.broker.spi.ShardHost;
 import io.covey.broker.spi.Tracer;
+import io.covey.broker.subscribe.ScopeSweep;
 import io.covey.broker.tenant.QueueSpace;
 import io.covey.broker.tenant.TenantMonitor;
 import io.covey.broker.tenant.TenantQuotas;
 import io.covey.broker.tenant.TenantReport;
 import io.covey.bucket.batch.RouteDelta;
+import io.covey.bucket.command.AccessCommand;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
@@ -79,6 +81,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -95,6 +98,8 @@ public final class Node {
     private final List<ShardHost> hosts = new ArrayList<>();
     private final NodeState state;
     private final ControlPlane control;
+    /** Null without an ACL. */
+    private volatile @Nullable ScopeSweep scopeSweep;
 
     /** Forwards calls to the control, which is created after the shards that call it. */
     private final class ForwardingAnnouncer implements RouteAnnouncer {
@@ -206,9 +211,20 @@ public final class Node {
                 () -> state().routes().hashedBytes() + state().routes().trieBytes());
     }
 
-    /** Sets the ACL for wills and delayed messages that are due. Call it before {@link #start}. */
+    /** Sets the ACL for due wills and delayed messages, and for stored subscriptions. Call it before {@link #start}. */
     public void authorizeDueMessages(DueMessageAuthorizer authorizer) {
         shards.forEach(shard -> shard.admission.authorizeDueMessages(authorizer));
+        scopeSweep = shards.get(operatorShard()).scopeSweep(authorizer);
+    }
+
+    /** Lets the stored subscriptions queue the topics that the ACL allows now; see {@link ScopeSweep}. Thread-safe. */
+    public void widenScopes(LongConsumer done) {
+        ScopeSweep sweep = scopeSweep;
+        if (sweep == null) {
+            done.accept(0);
+        } else {
+            operatorLoop().submit(() -> sweep.request(done));
+        }
     }
 
     /** Gives each shard a validator of message content. Call it before {@link #start}. */
@@ -609,6 +625,17 @@ public final class Node {
     public void command(String clientId, Command command, Consumer<@Nullable Result> answer) {
         Shard shard = shards.get(operatorShard());
         shard.loop.submit(() -> shard.clients().command(clientId, command, answer));
+    }
+
+    /** Like {@link #command(String, Command, Consumer)}, for the bucket of a partition. Thread-safe. */
+    public void command(int partition, AccessCommand command, Consumer<@Nullable Result> answer) {
+        Shard shard = shards.get(operatorShard());
+        shard.loop.submit(() -> shard.clients().command(partition, command, answer));
+    }
+
+    /** Returns the number of partitions. Thread-safe. */
+    public int partitions() {
+        return shards.get(0).lanes.count();
     }
 
     /**

@@ -10,6 +10,7 @@ import io.covey.broker.lane.Lanes;
 import io.covey.broker.tenant.LocalTenant;
 import io.covey.broker.tenant.ShardTenants;
 import io.covey.broker.will.WillDelivery;
+import io.covey.bucket.command.AccessCommand;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeclarationCommand;
 import io.covey.bucket.command.DeduplicationId;
@@ -18,15 +19,18 @@ import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
+import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.numbering.Issuer;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeState;
 import io.covey.protocol.Message;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * Executes the entries of bucket outboxes: publishes wills and client events, and passes Shared Subscription messages to members or back
@@ -145,6 +149,8 @@ final class OutboxDelivery {
             eventPages.publish(partition, entry.number(), page, () -> done(key, true), () -> leave(key));
         } else if (entry.effect() instanceof OutboxEffect.CheckPublishers check) {
             checkPublishers(key, check.watermarks());
+        } else if (entry.effect() instanceof OutboxEffect.CheckDeadLetters check) {
+            checkDeadLetters(key, check);
         } else if (entry.effect() instanceof OutboxEffect.MoveMessages) {
             moves.deliver(entry, status -> loop.atEndOfTurn(() -> finished(key, work)));
         }
@@ -199,6 +205,34 @@ final class OutboxDelivery {
         boolean keeps = (tenant == null || !tenant.isDeleted())
                 && state.deadLetterBudget().keepsBacklog(store.from().name(), message.publishedAtMillis());
         return keeps ? Long.MAX_VALUE : 0;
+    }
+
+    /** Lets a bucket forget the owners of the ended groups that have no dead letters [ownership]. */
+    private void checkDeadLetters(EntryKey key, OutboxEffect.CheckDeadLetters check) {
+        Set<String> withLetters = new HashSet<>();
+        int[] pending = {2 * check.filters().size()};
+        for (String filter : check.filters()) {
+            for (String queue :
+                    List.of(GroupDeclaration.backlogQueue(filter), GroupDeclaration.deadLetterQueue(filter))) {
+                lane(lanes.partitionOfClient(queue)).submit(new Command.DescribeSession(queue), true, result -> {
+                    Result.SessionDescription letters = ((Result.SessionDescribed) result).session();
+                    if (letters != null && letters.queue().messages() > 0) {
+                        withLetters.add(filter);
+                    }
+                    if (--pending[0] == 0) {
+                        Command settle = new AccessCommand.SettleEndedGroups(
+                                check.timeMillis(),
+                                check.filters().stream()
+                                        .filter(each -> !withLetters.contains(each))
+                                        .toList(),
+                                check.filters().stream()
+                                        .filter(withLetters::contains)
+                                        .toList());
+                        lane(key.partition).submit(settle, true, settled -> done(key, true));
+                    }
+                });
+            }
+        }
     }
 
     /** Lets a bucket forget the publishes of the clients that have completed them, or have no session [exactly once]. */

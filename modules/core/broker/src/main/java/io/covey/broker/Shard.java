@@ -94,9 +94,11 @@ import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.spi.BucketGateway;
 import io.covey.broker.spi.ClientConnection;
 import io.covey.broker.spi.ClientInput;
+import io.covey.broker.spi.DueMessageAuthorizer;
 import io.covey.broker.spi.NodeSettings;
 import io.covey.broker.spi.ShardLifecycle;
 import io.covey.broker.subscribe.ConnectionSubscriptions;
+import io.covey.broker.subscribe.ScopeSweep;
 import io.covey.broker.subscribe.ShardSubscriptions;
 import io.covey.broker.subscribe.SubscribeFlows;
 import io.covey.broker.subscribe.SubscribingClient;
@@ -461,6 +463,10 @@ final class Shard implements ShardLifecycle {
 
     OperatorChanges changes() {
         return new OperatorChanges(loop, clock, status, limits, lanes, retainedReads, moves, clients(), tenants);
+    }
+
+    ScopeSweep scopeSweep(DueMessageAuthorizer authorizer) {
+        return new ScopeSweep(loop, status, lanes, queries(), authorizer);
     }
 
     private BucketQueries queries() {

@@ -4,6 +4,7 @@ import io.covey.bucket.batch.BatchResult;
 import io.covey.bucket.batch.BatchRetryCache;
 import io.covey.bucket.batch.ReplicationStep;
 import io.covey.bucket.batch.RouteDelta;
+import io.covey.bucket.command.AccessCommand;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeclarationCommand;
 import io.covey.bucket.command.DeduplicationId;
@@ -58,6 +59,7 @@ import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionCommands;
 import io.covey.bucket.session.SessionTable;
 import io.covey.bucket.session.SubscriptionIndex;
+import io.covey.bucket.session.SubscriptionScopes;
 import io.covey.bucket.spill.QueueSpiller;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Message;
@@ -99,6 +101,7 @@ public final class BucketState {
     private final SessionTable sessions;
     private final MessageQueues queues;
     private final SessionCommands connections;
+    private final SubscriptionScopes scopes;
     private final RetainedStore retained;
     private final GroupTable groups;
     private final SharedMessageTransfer handOvers;
@@ -145,6 +148,7 @@ public final class BucketState {
         handOvers = new SharedMessageTransfer(memoryAccount, sessions, appendOrigins);
         queues = new MessageQueues(memoryAccount, spillIndex, index, sessions, appendOrigins, groups);
         connections = new SessionCommands(memoryAccount, index, sessions, outbox);
+        scopes = new SubscriptionScopes(index, sessions);
         retained = new RetainedStore(memoryAccount, retainOrigins, index.routes());
         eviction = new QueueEviction(sessions, groups);
         formerEviction = new Format14Eviction(memoryAccount, sessions, groups, eviction);
@@ -341,6 +345,14 @@ public final class BucketState {
             case DESCRIBE_SESSION -> connections.describe((Command.DescribeSession) command);
             case COMPLETE_TAKEOVER -> sessions.settle((Command.CompleteTakeover) command);
             case BIND_SESSION -> connections.bind((Command.BindSession) command, nowMillis);
+            case RESERVE_CLIENT_ID -> connections.reserve((AccessCommand.ReserveClientId) command);
+            case FIND_RESERVATION -> connections.find((AccessCommand.FindReservation) command);
+            case FIND_GROUP_OWNER -> groups.current().ownersOf(((AccessCommand.FindGroupOwner) command).filter());
+            case BIND_GROUP -> groups.current().bind((AccessCommand.BindGroup) command);
+            case SETTLE_ENDED_GROUPS ->
+                groups.current().ended().settle((AccessCommand.SettleEndedGroups) command, nowMillis);
+            case LIST_RESTRICTED -> scopes.list((AccessCommand.ListRestricted) command);
+            case WIDEN_SCOPES -> scopes.widen((AccessCommand.WidenScopes) command, nowMillis);
             case READ_NODES -> new Result.NodeList(nodes().boxed().toList());
             case APPEND_TO_SINKS -> appendToSinks((Command.AppendToSinks) command, nowMillis);
             case CHOOSE_PATHS -> sinks.choosePaths((Command.ChoosePaths) command, nowMillis);
@@ -490,6 +502,7 @@ public final class BucketState {
         delayed.requestRelease();
         retained.dropExpired(nowMillis, TICK_RECORDS_MAX);
         sessions.lastConnections().expire(nowMillis, TICK_RECORDS_MAX);
+        sessions.reservedIds().evictExcess();
         appendOrigins.drop(nowMillis, TICK_RECORDS_MAX);
         retainOrigins.drop(nowMillis, TICK_RECORDS_MAX);
         checkPublishers(nowMillis);
@@ -530,6 +543,7 @@ public final class BucketState {
         long messages = Math.min(retained.expiryDueMillis(), delayed.dueMillis());
         long queued = Math.min(sessions.finishDueMillis(), sessions.membership().tickDueMillis());
         messages = Math.min(messages, groups.histories().tickDueMillis());
+        messages = Math.min(messages, groups.current().ended().dueMillis());
         return Math.min(Math.min(origins, recalls.dueMillis()), Math.min(queued, messages));
     }
 
@@ -580,7 +594,8 @@ public final class BucketState {
                         outbox.dropped(),
                         memoryAccount.refused(),
                         appendOrigins.evicted() + retainOrigins.evicted(),
-                        sessions.lastConnections().evicted()),
+                        sessions.lastConnections().evicted(),
+                        sessions.reservedIds().evicted()),
                 outbox.entries().size(),
                 memoryAccount.bytes() - savedBytes(),
                 delayed.messages().size(),

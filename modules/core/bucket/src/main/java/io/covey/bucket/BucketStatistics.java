@@ -37,7 +37,7 @@ public record BucketStatistics(
             new SubscriptionCounts(0, 0),
             new QueueTotals(0, 0),
             new RetainedTotals(0, 0),
-            new DropCounts(0, 0, 0, 0, 0, 0),
+            new DropCounts(0, 0, 0, 0, 0, 0, 0),
             0,
             0);
 
@@ -90,11 +90,18 @@ public record BucketStatistics(
      * @param wills wills and other outbox effects dropped because the outbox was full
      * @param refusals publishes, retained messages, sessions and subscriptions rejected by a quota
      * @param lastConnections the records of clients without a session that were evicted before their time
+     * @param reservedIds the reservations of client ids that were evicted
      * @param forgottenOrigins publishers of unfinished QoS 2 messages whose deduplication records were evicted to free
      *     memory
      */
     public record DropCounts(
-            long byQueueLimit, long byExpiry, long wills, long refusals, long forgottenOrigins, long lastConnections) {
+            long byQueueLimit,
+            long byExpiry,
+            long wills,
+            long refusals,
+            long forgottenOrigins,
+            long lastConnections,
+            long reservedIds) {
         DropCounts plus(DropCounts other) {
             return new DropCounts(
                     byQueueLimit + other.byQueueLimit,
@@ -102,7 +109,8 @@ public record BucketStatistics(
                     wills + other.wills,
                     refusals + other.refusals,
                     forgottenOrigins + other.forgottenOrigins,
-                    lastConnections + other.lastConnections);
+                    lastConnections + other.lastConnections,
+                    reservedIds + other.reservedIds);
         }
     }
 

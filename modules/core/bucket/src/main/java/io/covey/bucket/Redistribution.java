@@ -126,6 +126,8 @@ public final class Redistribution {
                 SessionRedistribution.split(state.sessions(), change),
                 SessionRedistribution.splitConnections(state.sessions(), change),
                 state.sessions().cursors().split(change.after()),
+                state.sessions().reservedIds().split(change.after()),
+                state.groups().current().ended().split(change.after()),
                 state.groups().legacy().split(change),
                 GroupSections.splitHomes(state.groups().current(), change),
                 GroupSections.splitParts(state.groups().current(), change),
@@ -166,6 +168,8 @@ public final class Redistribution {
             sessions.addAll(SessionRedistribution.read(state.sessions(), decoder));
             connections.addAll(LastConnections.readMoved(in));
             state.sessions().cursors().read(in);
+            state.sessions().reservedIds().merge(in);
+            state.groups().current().ended().read(in);
             state.groups().legacy().merge(decoder);
             GroupSections.read(state.groups().current(), decoder);
             state.retained().readValues(in);

@@ -138,6 +138,42 @@ enum SnapshotSection {
         void read(BucketState state, ByteReader in) {
             state.imports().read(in);
         }
+    },
+
+    /** The owners of client ids without a session. */
+    RESERVED_IDS {
+        @Override
+        boolean isPresent(BucketState state) {
+            return !state.sessions().reservedIds().isEmpty();
+        }
+
+        @Override
+        void write(BucketState state, ByteWriter out) {
+            state.sessions().reservedIds().write(out);
+        }
+
+        @Override
+        void read(BucketState state, ByteReader in) {
+            state.sessions().reservedIds().read(in);
+        }
+    },
+
+    /** The owners of ended groups that may have dead letters. */
+    ENDED_GROUPS {
+        @Override
+        boolean isPresent(BucketState state) {
+            return !state.groups().current().ended().isEmpty();
+        }
+
+        @Override
+        void write(BucketState state, ByteWriter out) {
+            state.groups().current().ended().write(out);
+        }
+
+        @Override
+        void read(BucketState state, ByteReader in) {
+            state.groups().current().ended().read(in);
+        }
     };
 
     private static final int END = 0;

@@ -38,6 +38,7 @@ final class SyncRules {
             case ACKNOWLEDGE -> isClient(((Command.Acknowledge) command).clientId());
             case FETCH -> isClient(((Command.Fetch) command).clientId());
             case WITHHOLD -> isClient(((Command.Withhold) command).clientId());
+            case RESERVE_CLIENT_ID -> true; // as durable as the CONNECT that it follows
             case RECONCILE, RECORD_EVENTS -> true; // reading the events syncs them
             case FINISH_RETAINED -> true; // the next connection would only search again
             case SETTLE_LOANS ->

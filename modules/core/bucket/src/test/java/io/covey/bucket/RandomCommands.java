@@ -1,6 +1,7 @@
 package io.covey.bucket;
 
 import io.covey.bucket.chunk.SpilledEntry;
+import io.covey.bucket.command.AccessCommand;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.MaintenanceCommand;
@@ -17,6 +18,7 @@ import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
 import io.covey.protocol.QoS;
+import io.covey.routing.ReadScope;
 import io.covey.routing.RouteRequest;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.Subscription;
@@ -111,6 +113,26 @@ public final class RandomCommands {
             case 0, 1 -> new Command.CompleteTakeover(clientId, epoch);
             case 2 -> new Command.ReadNodes();
             default -> new Command.DescribeSession(clientId);
+        };
+    }
+
+    /** Draws a command for a reserved client id, a group's owner or a scope, which the model does not know. */
+    public Command accessChange(ModelBucket model, long nowMillis) {
+        String clientId = CLIENTS[random.nextInt(CLIENTS.length)];
+        ModelBucket.Session session = model.sessions.get(clientId);
+        long epoch = session == null ? 1 : session.epoch;
+        String user = random.nextBoolean() ? "ann" : "$attribute/7";
+        List<Subscription> scoped = subscriptions().stream()
+                .map(each -> each.withScope(ReadScope.of(List.of(new ReadScope.Grant(filter(), List.of(filter()))))
+                        .withSubject(user)))
+                .toList();
+        return switch (random.nextInt(6)) {
+            case 0 -> new AccessCommand.ReserveClientId(clientId, user);
+            case 1 -> new AccessCommand.BindGroup("$share/owned/a", user);
+            case 2 -> new AccessCommand.SettleEndedGroups(nowMillis, List.of("$share/owned/a"), List.of());
+            case 3 -> new AccessCommand.ListRestricted(0, random.nextBoolean());
+            case 4 -> new AccessCommand.WidenScopes(clientId, epoch, scoped);
+            default -> new Command.Subscribe(clientId, epoch, scoped);
         };
     }
 

@@ -1,6 +1,7 @@
 package io.covey.bucket;
 
 import io.covey.bucket.batch.BatchResult;
+import io.covey.bucket.command.AccessCommand;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeclarationCommand;
 import io.covey.bucket.command.DeduplicationId;
@@ -131,6 +132,9 @@ public final class RandomGroupCommands {
             }
             if (effect instanceof OutboxEffect.StoreDeadLetter store) {
                 batch.add(new DeclarationCommand.StoreDeadLetter(store, DeduplicationId.ofOutbox(0, number, number)));
+            }
+            if (effect instanceof OutboxEffect.CheckDeadLetters check) {
+                batch.add(new AccessCommand.SettleEndedGroups(check.timeMillis(), check.filters(), List.of()));
             }
             batch.add(
                     !(effect instanceof OutboxEffect.UpdateGroup) && random.nextBoolean()

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.covey.bucket.batch.Batch;
 import io.covey.bucket.batch.BatchOutcome;
 import io.covey.bucket.batch.ReplicationStep;
+import io.covey.bucket.command.AccessCommand;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.model.BucketLimits;
@@ -161,6 +162,9 @@ class ReplicaTest {
         if (format >= FormatVersion.OWNERS && random.nextInt(10) == 0) {
             list.add(commands.ownerChange(commands.shard()));
         }
+        if (format >= FormatVersion.READ_SCOPES && random.nextInt(4) == 0) {
+            list.add(commands.accessChange(model, now));
+        }
         if (random.nextInt(10) == 0) {
             list.add(commands.move(now, replicas.get(0).bucket.state().outbox().lastNumber()));
         }
@@ -224,6 +228,7 @@ class ReplicaTest {
                 .filter(command -> !(command instanceof Command.SharedBase || command instanceof MaintenanceCommand))
                 .filter(command ->
                         !(command instanceof Command.PrepareSession || command instanceof Command.BindSession))
+                .filter(command -> !(command instanceof AccessCommand))
                 .forEach(model::apply);
     }
 

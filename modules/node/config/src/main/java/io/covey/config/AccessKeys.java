@@ -89,8 +89,9 @@ public final class AccessKeys {
             .choice("dead-letter", List.of("dead-letter", "reject", "drop", "disconnect"));
 
     public static final Key<String> DENIED_DELIVERY = KEYS.define("access.denied-delivery")
-            .describe("action on a QoS 1 or 2 message of a persistent session whose topic the ACL denies to the"
-                    + " subscriber; withhold: keep it until the ACL allows it; drop: discard it")
+            .describe(
+                    "action on a QoS 1 or 2 message of a persistent session whose topic the ACL denies to the"
+                            + " subscriber; withhold: keep it if a change of the ACL has taken the topic away; drop: discard it")
             .choice("withhold", List.of("withhold", "drop"));
 
     /** The keys of the HTTP client for {@link #HTTP_URL}. */

@@ -180,6 +180,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         }
         meters.register(Metric.ORIGINS_FORGOTTEN, () -> owned.get().losses().forgottenOrigins());
         meters.register(Metric.LAST_SEEN_EVICTED, () -> owned.get().losses().lastConnections());
+        meters.register(Metric.RESERVED_IDS_EVICTED, () -> owned.get().losses().reservedIds());
         meters.register(Metric.WILLS_PENDING, () -> owned.get().outbox());
         meters.register(Metric.BUCKETS_BYTES, heldBytes::getAsLong);
         meters.register(Metric.BUCKETS_LIMIT_BYTES, () -> heldBytesMax);

@@ -50,6 +50,11 @@ record DropExplanation(String reason, String limit, long value, String remedy) {
             case EVICTED_FOR_BUCKET -> new DropExplanation(reason, BUCKET, value, OFFLINE);
             case EVICTED_FOR_NODE -> new DropExplanation(reason, MEMORY, limits.applyAsLong(MEMORY), OFFLINE);
             case EVICTED_FOR_DISK -> new DropExplanation(reason, "storage.max-size", value, OFFLINE);
+            case WITHHELD_FULL ->
+                withoutLimit(
+                        reason,
+                        "The oldest withheld messages are dropped so that they block no publisher. Correct the ACL,"
+                                + " or renew the subscription if the change was intended");
             case TENANT_QUOTA ->
                 new DropExplanation(
                         reason,

@@ -618,7 +618,7 @@ public enum Metric {
             Kind.GAUGE,
             "mqtt_withheld_messages",
             "messages in mqtt_queue_messages that wait until the ACL allows their topics",
-            "Above 0: correct the ACL, or set `access.denied-delivery: drop` if it filters subscriptions on purpose."),
+            "Above 0: a change of the ACL has taken topics from subscribers. Correct it, or renew their subscriptions."),
     QUEUE_BYTES(
             Kind.GAUGE,
             "mqtt_queue_bytes",
@@ -661,6 +661,11 @@ public enum Metric {
             "mqtt_last_seen_evicted",
             "last connections of clients without a session that the owned partitions have evicted for lack of memory",
             "Growing: such clients are forgotten before mqtt.last-seen.retention. Raise mqtt.last-seen.bytes."),
+    RESERVED_IDS_EVICTED(
+            Kind.GAUGE,
+            "mqtt_reserved_client_ids_evicted",
+            "reservations of client ids without a session that the owned partitions have evicted for lack of memory",
+            "Growing: one user connects with very many client ids. Give its clients fixed ids, or a user each."),
     STUCK_SESSIONS(
             Kind.GAUGE,
             "mqtt_stuck_sessions",

@@ -152,7 +152,7 @@ class BrokerMetricsTest {
                 new BucketStatistics.SubscriptionCounts(3, 15),
                 new BucketStatistics.QueueTotals(4, 5, 3),
                 new BucketStatistics.RetainedTotals(6, 7),
-                new BucketStatistics.DropCounts(10, 11, 12, 13, 14, 15),
+                new BucketStatistics.DropCounts(10, 11, 12, 13, 14, 15, 16),
                 8,
                 9);
         metrics.addBuckets(() -> figures.plus(figures), () -> 2.5, () -> 99, 100);

@@ -48,7 +48,7 @@ public interface AccessControl {
         return refusal(new ClientIdentity("", null, "", Map.of()), "", "") != null;
     }
 
-    /** Returns a number that grows with each change of the configuration, which may change {@link #refusal}. */
+    /** Returns a number that grows with each change of the configuration or of an ACL file. */
     default int revision() {
         return 0;
     }

@@ -484,10 +484,13 @@ public final class AccessRules implements AccessControl {
     @Override
     public void refresh() {
         WatchedFile<Rules> file = source.file();
-        if (file != null) {
-            file.refreshWhenStable();
+        boolean changed = file != null && file.refreshWhenStable();
+        for (ListenerAcl acl : listeners.values()) {
+            changed |= acl.reload();
         }
-        listeners.values().forEach(ListenerAcl::refresh);
+        if (changed) {
+            revision.incrementAndGet();
+        }
         HttpAclService current = service;
         if (current != null) {
             current.refresh();

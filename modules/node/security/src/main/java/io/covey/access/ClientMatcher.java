@@ -52,6 +52,11 @@ record ClientMatcher(
                 };
     }
 
+    /** Returns whether a client's choice of its id can change whether it matches. */
+    boolean dependsOnClientId() {
+        return clientId != null || patterns.stream().anyMatch(pattern -> !pattern.ofUser);
+    }
+
     private static boolean hasWildcard(@Nullable String name) {
         return name != null && (name.indexOf('+') >= 0 || name.indexOf('#') >= 0);
     }

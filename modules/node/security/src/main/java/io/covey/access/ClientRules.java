@@ -2,8 +2,13 @@ package io.covey.access;
 
 import io.covey.access.RuleTree.Entry;
 import io.covey.protocol.QoS;
+import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.LevelKey;
+import io.covey.routing.ReadScope;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The rules that apply to one client. Not thread-safe. */
@@ -80,6 +85,44 @@ final class ClientRules {
         }
         Entry partial = shared ? null : partial(filter, operation);
         return Decision.by(partial == null ? whole : partial);
+    }
+
+    /** Returns the topics of a filter that the client may receive, or all if there are too many rules to search. */
+    ReadScope readScope(String filter) {
+        record Overlap(Entry entry, String topics) {}
+        List<Overlap> overlaps = new ArrayList<>(1);
+        OverlapSearch search = new OverlapSearch(filter, values, (entry, common) -> {
+            if ((entry.operations() & Operation.RECEIVE) != 0) {
+                overlaps.add(new Overlap(entry, common));
+            }
+            return false;
+        });
+        search.in(trees);
+        if (search.isIncomplete()) {
+            return ReadScope.ALL;
+        }
+        overlaps.sort(Comparator.comparingInt(each -> each.entry.order()));
+        List<String> denied = new ArrayList<>();
+        List<ReadScope.Grant> grants = new ArrayList<>();
+        for (Overlap each : overlaps) {
+            boolean isWhole = each.topics.equals(filter);
+            if (!each.entry.rule().allow()) {
+                denied.add(each.topics);
+            } else if (isWhole && denied.isEmpty()) {
+                return ReadScope.ALL;
+            } else if (denied.stream().noneMatch(topics -> TopicFilters.covers(topics, each.topics))) {
+                grants.add(new ReadScope.Grant(
+                        each.topics,
+                        denied.stream()
+                                .map(topics -> TopicFilters.intersection(topics, each.topics))
+                                .filter(Objects::nonNull)
+                                .toList()));
+            }
+            if (isWhole) {
+                break; // no later rule decides anything
+            }
+        }
+        return ReadScope.of(grants);
     }
 
     /**

@@ -49,8 +49,8 @@ final class ListenerAcl implements AccessControl {
         return permissions(client, DenialListener.NONE).test(publishes, topic, qos, retain);
     }
 
-    @Override
-    public void refresh() {
-        file.refreshWhenStable();
+    /** Reloads the file if it has changed, and returns whether it has. May block. */
+    boolean reload() {
+        return file.refreshWhenStable();
     }
 }

@@ -6,6 +6,7 @@ import io.covey.connection.spi.Permissions;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.TopicFilters;
+import io.covey.routing.ReadScope;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -171,6 +172,20 @@ final class RulePermissions implements Permissions {
         return rules.unconfigured == null || rules.unconfigured.seesEvents()
                 ? Permissions.ALL.fingerprint()
                 : EVENTS_HIDDEN;
+    }
+
+    @Override
+    public ReadScope readScope(String filter) {
+        ClientRules current = own();
+        return current == null ? ReadScope.ALL : current.readScope(filter);
+    }
+
+    @Override
+    public boolean dependsOnClientId() {
+        RuleTree supplied = supplied();
+        return source.get().dependOnClientId
+                || perClientRules.stream().anyMatch(RuleTree::dependsOnClientId)
+                || (supplied != null && supplied.hasLevel(client.clientId())); // a service fills in the id itself
     }
 
     @Override

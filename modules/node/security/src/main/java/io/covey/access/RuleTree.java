@@ -39,6 +39,8 @@ final class RuleTree {
     /** The names of the placeholders in these rules. */
     private List<String> placeholders = List.of();
 
+    private boolean dependsOnClientId;
+
     private record Denial(Entry entry, TopicPattern topics) {}
 
     /**
@@ -112,6 +114,7 @@ final class RuleTree {
     /** Adds a rule. Rules must be added in ACL order. */
     void add(Entry entry, TopicPattern topics) {
         firstOrder = Math.min(firstOrder, entry.order);
+        dependsOnClientId |= topics.hasClientId() || entry.rule.clients().dependsOnClientId();
         if ((entry.operations & Operation.RECEIVE) != 0) {
             hashReceiveRule(entry, topics);
         }
@@ -133,6 +136,23 @@ final class RuleTree {
             dollar = dollar == null ? new Node() : dollar;
             link(dollar, entry, topics);
         }
+    }
+
+    /** Returns whether a rule selects its clients by their id, or has a placeholder for it. */
+    boolean dependsOnClientId() {
+        return dependsOnClientId;
+    }
+
+    /** Returns whether the topics of a rule have this level. */
+    boolean hasLevel(String level) {
+        return hasLevel(root, level, new LevelKey());
+    }
+
+    private static boolean hasLevel(Node node, String level, LevelKey probe) {
+        return node.child(level, 0, level.length(), probe) != null
+                || (node.plus != null && hasLevel(node.plus, level, probe))
+                || node.children().values().stream().anyMatch(child -> hasLevel(child, level, probe))
+                || Arrays.stream(node.templates).anyMatch(edge -> hasLevel(edge.node, level, probe));
     }
 
     private void hashReceiveRule(Entry entry, TopicPattern topics) {

@@ -22,6 +22,9 @@ final class Rules {
 
     private final int size;
 
+    /** Whether any rule depends on the client id, for any client. */
+    final boolean dependOnClientId;
+
     /** The rules for a specific user name, indexed by that name. */
     private final Map<String, List<Group>> ofUsers = new HashMap<>();
 
@@ -50,13 +53,16 @@ final class Rules {
         this.listing = listing;
         this.fromMosquittoFile = fromMosquittoFile;
         size = rules.size();
+        boolean byClientId = false;
         for (int i = 0; i < rules.size(); i++) {
             Rule rule = rules.get(i);
             RuleTree tree = treeOf(rule.clients());
             for (TopicPattern topics : rule.topics()) {
                 tree.add(new Entry(i, rule.operations(), rule), topics);
             }
+            byClientId |= tree.dependsOnClientId();
         }
+        dependOnClientId = byClientId;
     }
 
     /** Returns the rules of a configuration without an ACL file. */

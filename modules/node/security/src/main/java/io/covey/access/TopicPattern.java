@@ -81,6 +81,11 @@ record TopicPattern(String filter, boolean placeholders, boolean exact, boolean 
                 String.join("/", levels), false, false, dollar || levels.get(0).equals("#"));
     }
 
+    /** Returns whether the filter has a placeholder for the client id. */
+    boolean hasClientId() {
+        return placeholders && (filter.contains("%c") || filter.contains("${clientid}"));
+    }
+
     static boolean beginsWithWildcard(String filter) {
         return filter.startsWith("+") || filter.startsWith("#");
     }

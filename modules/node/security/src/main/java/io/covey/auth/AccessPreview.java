@@ -4,6 +4,7 @@ import io.covey.access.AccessControl;
 import io.covey.access.ClientIdentity;
 import io.covey.access.LostAccess;
 import io.covey.auth.password.ClusterAccounts;
+import io.covey.bucket.command.Result;
 import io.covey.config.AuthKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ListenerKeys;
@@ -12,6 +13,7 @@ import io.covey.connection.spi.Credential;
 import io.covey.connection.spi.IsolatedPermissions;
 import io.covey.connection.spi.Permissions;
 import io.covey.protocol.topic.Namespace;
+import io.covey.routing.ReadScope;
 import io.covey.routing.Subscription;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -95,8 +98,39 @@ public final class AccessPreview implements AutoCloseable {
      */
     public CompletableFuture<Loss> ofSession(
             String clientId, @Nullable String owner, List<Subscription> subscriptions) {
+        // A client that is refused keeps its queue.
+        return asOwner(clientId, owner, Loss.NONE, (client, changed) -> compare(client, changed, subscriptions));
+    }
+
+    /** Returns whether the change would deliver any of a session's withheld messages. Otherwise like {@link #ofSession}. */
+    public CompletableFuture<Boolean> releases(Result.RestrictedSessions.Session session) {
+        return asOwner(
+                session.clientId(), session.user().isEmpty() ? null : session.user(), false, (client, changed) -> {
+                    Permissions before = IsolatedPermissions.of(chain.access().simulate(client.subject, client.active));
+                    Permissions after = IsolatedPermissions.of(nextAccess.simulate(changed, client.active));
+                    if (session.state().allTopics()) {
+                        return session.state().topics().stream()
+                                .map(Namespace::local)
+                                .anyMatch(topic -> after.mayReceive(topic) && !before.mayReceive(topic));
+                    }
+                    return session.subscriptions().stream()
+                            .map(Subscription::filter)
+                            .anyMatch(filter -> {
+                                ReadScope allowed = before.readScope(filter);
+                                return !allowed.equals(ReadScope.union(allowed, after.readScope(filter)));
+                            });
+                });
+    }
+
+    /**
+     * Evaluates a session as its owner, before and after the change.
+     *
+     * @param ifRefused the result if the client could not connect after the change
+     */
+    private <T> CompletableFuture<T> asOwner(
+            String clientId, @Nullable String owner, T ifRefused, BiFunction<Client, ClientIdentity, T> evaluation) {
         ClientIdentity claimed = new ClientIdentity(clientId, OwnerNames.userOf(owner), "", Map.of());
-        CompletableFuture<Loss> loss = new CompletableFuture<>();
+        CompletableFuture<T> result = new CompletableFuture<>();
         chain.lookUp(claimed)
                 .then(
                         () -> {
@@ -107,14 +141,13 @@ public final class AccessPreview implements AutoCloseable {
                                     "",
                                     Permissions.ALL);
                             ClientIdentity changed = changed(client);
-                            // A client that is refused keeps its queue.
-                            loss.complete(
+                            result.complete(
                                     nextAccess.refusal(changed, "", "") == null
-                                            ? compare(client, changed, subscriptions)
-                                            : Loss.NONE);
+                                            ? evaluation.apply(client, changed)
+                                            : ifRefused);
                         },
-                        refused -> loss.completeExceptionally(new IllegalStateException(refused.why())));
-        return loss;
+                        refused -> result.completeExceptionally(new IllegalStateException(refused.why())));
+        return result;
     }
 
     /**

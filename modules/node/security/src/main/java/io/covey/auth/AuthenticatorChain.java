@@ -59,6 +59,9 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
     /** Counts the replacements of providers. */
     private final AtomicInteger generation = new AtomicInteger();
 
+    private final AtomicInteger reportedRules = new AtomicInteger();
+    private volatile Runnable rulesChanged = () -> {};
+
     private final ClusterAccounts accounts;
     private final Tenancy tenancy;
     private final ClientAdmission admission;
@@ -344,12 +347,20 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
 
     /** Returns the owner for a session of this user name, or the empty string if no client could prove the name. */
     public String sessionOwnerOf(String userName, boolean hasStoredUsers) {
-        boolean verifies = hasStoredUsers
+        return verifiesUsers(hasStoredUsers) ? OwnerNames.ofUser(userName) : "";
+    }
+
+    /** Returns whether clients can prove a user name, to which their sessions then belong. */
+    public boolean bindsSessions(boolean hasStoredUsers) {
+        return configuration().get(AuthKeys.BIND_SESSIONS) && verifiesUsers(hasStoredUsers);
+    }
+
+    private boolean verifiesUsers(boolean hasStoredUsers) {
+        return hasStoredUsers
                 || !allowsAnonymous()
                 || providers.all().stream()
                         .anyMatch(method -> !(method instanceof PasswordFileAuthProvider passwords)
                                 || passwords.file().users() > 0);
-        return verifies ? OwnerNames.ofUser(userName) : "";
     }
 
     /** Starts loading the stored user that {@link #withStoredRules} needs for this client. */
@@ -393,11 +404,21 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
     public void refresh() {
         providers.all().forEach(AuthProvider::refresh);
         access.refresh();
+        int current = access.revision();
+        if (reportedRules.getAndSet(current) != current) {
+            rulesChanged.run();
+        }
+    }
+
+    /** Sets what {@link #refresh} runs after the ACL has changed, other than by {@link #changeRules}. */
+    public void onRulesChanged(Runnable listener) {
+        rulesChanged = listener;
     }
 
     /** Applies the ACL rules of a changed configuration. Throws like {@link AccessControl#change}. */
     public void changeRules(Configuration configuration) {
         access.change(configuration);
+        reportedRules.set(access.revision());
     }
 
     /** Returns the configuration that the active methods were read from. */

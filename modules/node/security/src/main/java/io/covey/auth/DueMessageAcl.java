@@ -1,19 +1,24 @@
 package io.covey.auth;
 
+import io.covey.access.AccessControl;
 import io.covey.access.ClientIdentity;
 import io.covey.auth.password.UserLookup;
 import io.covey.auth.provider.AclAttribute;
 import io.covey.broker.spi.DueMessageAuthorizer;
+import io.covey.connection.spi.IsolatedPermissions;
 import io.covey.protocol.Message;
 import io.covey.protocol.topic.Namespace;
+import io.covey.routing.ReadScope;
 import io.vertx.core.json.JsonArray;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Authorizes a will or a delayed message when it is due, and a denied message when it is replayed. That may be long after
@@ -107,6 +112,20 @@ public final class DueMessageAcl implements DueMessageAuthorizer {
                                 : Decision.DENIED);
             }
         });
+    }
+
+    @Override
+    public @Nullable ReadScope readScope(String clientId, String subject, String filter) {
+        Sender sender = Sender.of(clientId, subject);
+        AccessControl access = chain.access().ofListener(sender.listener);
+        AtomicReference<@Nullable ReadScope> scope = new AtomicReference<>();
+        if (!access.asksService(sender.client)) {
+            access.permit(
+                    chain.withStoredRules(sender.client),
+                    acl -> scope.set(
+                            acl == null ? null : IsolatedPermissions.of(acl).readScope(filter)));
+        }
+        return scope.get();
     }
 
     /** A decoded result of {@link #subjectOf}. */

@@ -4,11 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.TopicFilters;
+import io.covey.routing.ReadScope;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -250,6 +255,52 @@ class RulesModelTest {
                         .isEqualTo(decides(client, topic, operation));
             }
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aScopeHasExactlyTheTopicsThatWereEverAllowed(int seed) {
+        random = new Random(seed);
+        ClientIdentity client = client();
+        List<String> filters = Stream.concat(
+                        Stream.of("#"), Stream.generate(() -> filter(false)).limit(9))
+                .toList();
+        Map<String, ReadScope> scopes = new HashMap<>();
+        Set<String> everAllowed = new HashSet<>();
+        for (int change = 0; change < 6; change++) {
+            rules.clear();
+            draw(random.nextBoolean());
+            TOPICS.stream().filter(topic -> mayReceive(client, topic)).forEach(everAllowed::add);
+            ClientRules own = new Rules(rules).of(client);
+            for (String filter : filters) {
+                ReadScope scope = scopes.merge(filter, own.readScope(filter), ReadScope::union);
+                for (String topic : TOPICS) {
+                    if (TopicFilters.matches(filter, topic)) {
+                        assertThat(scope.allows(topic))
+                                .as(() -> client + " to " + topic + " in " + filter + ", " + scope + ", rules " + rules)
+                                .isEqualTo(everAllowed.contains(topic));
+                    }
+                }
+            }
+        }
+    }
+
+    @Test
+    void aScopeOfManyRulesHasExactlyTheirTopics() {
+        for (int i = 0; i < 200; i++) {
+            rules.add(RuleParser.parse(
+                    (i % 5 == 0 ? "deny " : "allow ") + "subscribe "
+                            + filter(false).replaceFirst("^[+#]", "n"),
+                    RuleLocation.line("rules", i + 1)));
+        }
+        ClientIdentity client = client();
+
+        ReadScope scope = new Rules(rules).of(client).readScope("#");
+
+        assertThat(scope.grants()).hasSizeGreaterThan(8);
+        assertThat(TOPICS)
+                .filteredOn(topic -> !topic.startsWith("$"))
+                .allMatch(topic -> scope.allows(topic) == mayReceive(client, topic));
     }
 
     /** A Shared Subscription is granted only if its member may have everything; any other one also if a denial takes a part away. */

@@ -109,7 +109,8 @@ final class EvictionOrder {
         Map<String, List<Queue>> tenants = new TreeMap<>();
         for (Queue queue : queues) {
             if (queue.isEvictable() && !queue.summary.queue().group() && !queue.isPieceOfLog()) {
-                tenants.computeIfAbsent(queue.tenant(), first -> new ArrayList<>())
+                tenants.computeIfAbsent(
+                                queue.tenant() + "/" + queue.summary.queue().isWithheld(), first -> new ArrayList<>())
                         .add(queue);
             } else {
                 kept.add(queue);

@@ -81,6 +81,11 @@ final class ShortageMonitor {
                 .toList();
     }
 
+    /** Returns whether a limit is used enough for a forecast. */
+    static boolean isWatched(SpaceUse space) {
+        return space.bytes() >= space.blockingBytes() / WATCHED_DIVISOR;
+    }
+
     /** A change of the partitions is no growth. */
     private static Object keyOf(SpaceUse space) {
         return Map.entry(space.limit(), space.partitions());

@@ -8,6 +8,7 @@ import io.covey.bucket.share.Shortage;
 import io.covey.bucket.share.SpaceUse;
 import io.covey.bucket.spill.SpillPlanner;
 import java.io.IOException;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -58,6 +59,12 @@ final class SpillMaintenance {
 
     /** The histories of groups in each replica, at its last review. */
     private final Map<Integer, List<SpillPlanner.Summary>> histories = new TreeMap<>();
+
+    /** The replicas that had withheld messages at their last review. */
+    private final BitSet withholding = new BitSet();
+
+    /** The withheld messages at the last scan. */
+    private ExpendableQueues withheld = ExpendableQueues.withheld(List.of());
 
     private long knownBytesMax;
     private long knownArrivalNanos;
@@ -143,41 +150,57 @@ final class SpillMaintenance {
         }
         updateAllowance(bytesMax, current && share.admit(partitions, begun));
         long totalBytes = spaces.totalBytes();
-        boolean trimming = trimHistories();
+        boolean trimming = trim(historyTrim());
+        List<EvictionOrder.Queue> largest = scanForWithheld();
+        // Histories go first, and a scan that is outdated would trim the same messages twice.
+        trimming = trimming || (largest != null && trim(withheld));
         List<SpaceUse> all = measure();
         long liveBytes = spaces.liveBytes();
         budget.sample(liveBytes, System.nanoTime());
         boolean nearlyFull = budget.isNearlyFull(liveBytes);
-        List<SpaceUse> withoutHistories =
-                all.stream().map(historyTrim()::without).toList();
+        List<SpaceUse> blocking =
+                all.stream().map(historyTrim()::without).map(withheld::without).toList();
         List<SpaceUse> atRisk = monitor.sample(
-                withoutHistories.stream().filter(space -> !spaces.evicts(space)).toList());
-        if ((nearlyFull || !atRisk.isEmpty()) && scanner.isDue()) {
-            List<EvictionOrder.Queue> largest = scanner.scan();
-            if (nearlyFull) {
-                budget.warn(liveBytes, largest);
-            }
+                blocking.stream().filter(space -> !spaces.evicts(space)).toList());
+        if (largest == null && (nearlyFull || !atRisk.isEmpty()) && scanner.isDue()) {
+            largest = scanner.scan();
+        }
+        if (largest != null && nearlyFull) {
+            budget.warn(liveBytes, largest);
         }
         shortages.accept(monitor.divide(atRisk));
         dueAtBytes = totalBytes + all.stream().mapToLong(this::stepOf).min().orElseThrow();
         monitor.forecast(atRisk);
         measureSinks(!spaces.isInMemory() && (nearlyFull || budget.isAboveTarget(spaces.countedBytes())));
-        // Eviction waits for the histories to go first, unless the other queues exceed a limit by themselves.
-        return (trimming && !isAnyExceeded(withoutHistories)) || evictExcess() || trimming;
+        // Eviction waits for the expendable queues to go first, unless the other queues exceed a limit by themselves.
+        return (trimming && !isAnyExceeded(blocking)) || evictExcess() || trimming;
     }
 
-    private HistoryTrim historyTrim() {
-        return new HistoryTrim(histories.entrySet().stream()
+    /** Updates {@link #withheld} while a limit is well used, and returns the scan if it has made one. */
+    private @Nullable List<EvictionOrder.Queue> scanForWithheld() throws InterruptedException {
+        if (withholding.isEmpty() || measure().stream().noneMatch(ShortageMonitor::isWatched)) {
+            withheld = ExpendableQueues.withheld(List.of());
+            return null;
+        }
+        if (!scanner.isDue()) {
+            return null;
+        }
+        List<EvictionOrder.Queue> scanned = scanner.scan();
+        withheld = ExpendableQueues.withheld(scanned);
+        return scanned;
+    }
+
+    private ExpendableQueues historyTrim() {
+        return ExpendableQueues.histories(histories.entrySet().stream()
                 .flatMap(each ->
                         each.getValue().stream().map(summary -> new EvictionOrder.Queue(each.getKey(), summary)))
                 .toList());
     }
 
-    /** Trims the histories of groups for the first limit that needs it. Returns whether a bucket has confirmed that. */
-    private boolean trimHistories() throws InterruptedException {
-        HistoryTrim trim = historyTrim();
-        for (SpaceUse space : trim.histories().isEmpty() ? List.<SpaceUse>of() : measure()) {
-            if (evict(trim.victims(space), space)) {
+    /** Trims queues for the first limit that needs it. Returns whether a bucket has confirmed that. */
+    private boolean trim(ExpendableQueues expendable) throws InterruptedException {
+        for (SpaceUse space : expendable.queues().isEmpty() ? List.<SpaceUse>of() : measure()) {
+            if (evict(expendable.victims(space), space)) {
                 return true;
             }
         }
@@ -308,10 +331,11 @@ final class SpillMaintenance {
                 partitions.get(partition).liveBytes(),
                 replica == null
                         ? List.of()
-                        : replica.bucket().spilled().inventory().histories(!spaces.isInMemory()));
+                        : replica.bucket().spilled().inventory().histories(!spaces.isInMemory()),
+                replica != null && replica.bucket().spilled().hasWithheld());
     }
 
-    private record Sizes(long memoryBytes, long diskBytes, List<SpillPlanner.Summary> histories) {}
+    private record Sizes(long memoryBytes, long diskBytes, List<SpillPlanner.Summary> histories, boolean withholds) {}
 
     /** Compares a partition's bucket with its chunks, and starts the reads that are due. Returns false on timeout. */
     private boolean review(int partition) throws InterruptedException {
@@ -335,6 +359,7 @@ final class SpillMaintenance {
         }
         if (sizes != null) { // the scan above may have found shared chunks unused
             histories.put(partition, sizes.histories);
+            withholding.set(partition, sizes.withholds);
             backlogs[partition] = sizes.memoryBytes
                     + Math.min(sizes.diskBytes, partitions.get(partition).liveBytes());
         }

@@ -58,6 +58,12 @@ public final class ClientsApi {
             .error(404, "The client has neither a session nor a stored connection")
             .build(ClientPath.class, ClientSummary.class);
 
+    public static final Endpoint<ClientPath, ClientOwner> OWNER = Endpoint.get("/api/v1/clients/{clientId}/owner")
+            .id("getClientOwner")
+            .summary("Get the user for whom a client id is reserved while it has no session")
+            .error(404, "The client id has a session, or is not reserved")
+            .build(ClientPath.class, ClientOwner.class);
+
     public static final Endpoint<QueueQuery, QueuePage> QUEUE = Endpoint.get("/api/v1/clients/{clientId}/queue")
             .id("getClientsClientidQueue")
             .summary("List the messages in a client's queue, the oldest first")
@@ -442,4 +448,11 @@ public final class ClientsApi {
             long sent,
 
             Missing missing) {}
+
+    /** The response of {@link #OWNER}. */
+    public record ClientOwner(
+            String clientId,
+
+            @Doc("the only user who may connect with this client id")
+            String boundTo) {}
 }

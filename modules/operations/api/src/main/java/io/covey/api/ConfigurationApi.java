@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** The routes for settings and the audit log. */
 public final class ConfigurationApi {
     public static final int PREVIEW_EXAMPLES_MAX = 20;
+    public static final int RELEASED_CLIENTS_MAX = 1_000;
     public static final int PREVIEW_SECONDS_MAX = 20;
     public static final Endpoint<NodeQuery, NodeSettings> SHOW = Endpoint.get("/api/v1/configuration")
             .id("getConfiguration")
@@ -213,6 +214,9 @@ public final class ConfigurationApi {
             @Doc("the sessions that have those messages") long queues,
             @Doc("up to 20 of the affected clients") List<AffectedClient> examples,
 
+            @Doc("the withheld messages that would be delivered; absent if there are none") @OmitIfNull @Nullable
+            Release release,
+
             @Doc("false with timedOut or unknownUsers; the numbers can then be too low")
             boolean complete,
 
@@ -234,6 +238,16 @@ public final class ConfigurationApi {
             List<NodeError> failed,
 
             Missing missing) {}
+
+    /** The value of {@link ChangeEffect#release}. */
+    public record Release(
+            @Doc("all withheld messages of the sessions, also those on topics that stay denied")
+            long messages,
+
+            long sessions,
+
+            @Doc("the first 1,000 of the sessions. Delete the session $withheld/ID to discard the messages of one")
+            List<String> clientIds) {}
 
     /** An element of {@link ChangeEffect#examples}. */
     public record AffectedClient(

@@ -72,6 +72,24 @@ public final class GroupsApi {
             .error(409, "No rewind is running")
             .build(GroupPath.class, RewindCancelled.class);
 
+    private static final String NO_OWNER = "The group has no member, declaration or dead letter";
+
+    public static final Endpoint<OwnerPath, GroupOwner> OWNER = Endpoint.get("/api/v1/groups/{name}/owner")
+            .id("getGroupsNameOwner")
+            .summary("Show who owns a group, declared or not")
+            .error(404, NO_OWNER)
+            .error(409, "The format version is below 16")
+            .build(OwnerPath.class, GroupOwner.class);
+
+    public static final Endpoint<OwnerChange, GroupOwner> BIND = Endpoint.put("/api/v1/groups/{name}/owner")
+            .id("putGroupsNameOwner")
+            .summary("Give a group to another user")
+            .description("The user can then join without a rule for the group, and gets its backlog and replayed dead"
+                    + " letters. The current members stay.")
+            .error(404, NO_OWNER)
+            .error(409, "The format version is below 16")
+            .build(OwnerChange.class, GroupOwner.class);
+
     private GroupsApi() {}
 
     /** The request of {@link #SHOW} and {@link #CANCEL_REWIND}. */
@@ -239,4 +257,28 @@ public final class GroupsApi {
             Missing missing,
 
             Effect effect) {}
+
+    private static final String NAME_OR_FILTER = "the name of a declared group, or $share/NAME/FILTER, percent-encoded";
+
+    /** The request of {@link #OWNER}. */
+    public record OwnerPath(@Doc(NAME_OR_FILTER) String name) {}
+
+    /** The request of {@link #BIND}. */
+    public record OwnerChange(
+            @Doc(NAME_OR_FILTER) String name, @Body NewOwner owner) {}
+
+    /** The value of {@link OwnerChange#owner}. */
+    public record NewOwner(
+            @Doc("the user name, within the group's tenant") String user) {}
+
+    /** The response of {@link #OWNER} and {@link #BIND}. */
+    public record GroupOwner(
+            String subscription,
+
+            @Doc("operator: members need a rule for the group; none: it belongs to the next member")
+            @OneOf({"user", "anonymous", "operator", "none"})
+            String kind,
+
+            @Doc("the owner, if kind is user") @Nullable String user,
+            @Doc("the roles whose users may join too") List<String> roles) {}
 }

@@ -66,6 +66,10 @@ public final class SessionsApi {
             .error(409, "This node is running another import")
             .build(SessionImportRequest.class, SessionsImported.class);
 
+    private static final String FIRST_USER =
+            "true gives a session without a user, and its messages, to the first user who"
+                    + " connects with its client id. A cluster that authenticates rejects such a session otherwise";
+
     static final String BOUND_TO =
             "the only user who may open the session; null if it belongs to the next user who connects";
 
@@ -107,7 +111,9 @@ public final class SessionsApi {
             String user,
 
             @Doc("the tenant of the client") @OmitIfNull @Nullable
-            String tenant) {}
+            String tenant,
+
+            @Doc(FIRST_USER) @OmitIfNull @Nullable Boolean firstUser) {}
 
     /** The response of {@link #CREATE}. */
     public record SessionCreated(

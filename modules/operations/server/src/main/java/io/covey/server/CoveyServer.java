@@ -22,6 +22,7 @@ import io.covey.server.health.OwnFindings;
 import io.covey.server.health.ReadinessProbe;
 import io.covey.server.integration.ManagedBridges;
 import io.covey.server.integration.NodeBridges;
+import io.covey.server.management.GrantedTopics;
 import io.covey.server.reload.CertificateWatch;
 import io.covey.server.reload.NextStartCheck;
 import io.covey.server.reload.RejoinCheck;
@@ -215,6 +216,7 @@ final class CoveyServer {
     }
 
     private void watchRevocations(AuthenticatorChain users) {
+        users.onRulesChanged(() -> GrantedTopics.apply(node.running.node()));
         RevocationWatch watch = new RevocationWatch(
                 () -> users.revision()
                         + ListenerCertificates.revision(

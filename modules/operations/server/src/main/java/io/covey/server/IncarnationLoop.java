@@ -11,6 +11,7 @@ import io.covey.local.QueueSpill;
 import io.covey.management.cluster.Drain;
 import io.covey.routing.RouteHashing;
 import io.covey.routing.RouteTableWriter;
+import io.covey.server.management.GrantedTopics;
 import io.covey.storage.log.DiskJournal;
 import io.covey.wire.MqttListeners;
 import io.covey.wire.channel.ConnectionAcceptor;
@@ -148,6 +149,7 @@ final class IncarnationLoop implements Drain {
         node.sinks.sinks().attach(current);
         node.health.markJoining();
         node.backend.attach(current);
+        GrantedTopics.apply(current); // the rules may have changed while no node was serving
         return current;
     }
 

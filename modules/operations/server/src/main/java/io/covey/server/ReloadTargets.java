@@ -8,6 +8,7 @@ import io.covey.config.NodeKeys;
 import io.covey.reload.PreparedChange;
 import io.covey.rules.expression.FunctionTable;
 import io.covey.server.integration.NodeBridges;
+import io.covey.server.management.GrantedTopics;
 import io.covey.server.reload.CertificateWatch;
 import io.covey.server.reload.Reload;
 import java.util.ArrayList;
@@ -116,6 +117,7 @@ record ReloadTargets(NodeParts node) implements Reload.Reloadable {
     @Override
     public void changeRules(Configuration configuration) {
         chain().changeRules(configuration);
+        GrantedTopics.applyAndWait(node.running.serving());
     }
 
     private AuthenticatorChain chain() {

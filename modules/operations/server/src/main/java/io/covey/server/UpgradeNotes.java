@@ -101,9 +101,6 @@ public final class UpgradeNotes {
                                 && !configuration.isSet(AccessKeys.OPEN_EVENTS),
                         "access.open-events now defaults to false here; a client that reads client events or delivery receipts needs a rule for $events/# before it reconnects, or its queued events can be dropped; access.open-events=true helps only while no role or rule exists"),
                 new Note(
-                        mayHaveRules() && !configuration.isSet(AccessKeys.DENIED_DELIVERY),
-                        "persistent sessions now keep the queued messages that the ACL denies; if the ACL filters broad subscriptions on purpose, narrow them or set access.denied-delivery=drop"),
-                new Note(
                         mayHaveRules(),
                         "with any ACL rule or role, a $share group admits only the user of its first member and that user's roles; other workers, and those of a declared group, need the rule 'allow user WORKER subscribe $share/NAME/#'"),
                 new Note(

@@ -45,7 +45,6 @@ groups.g.filter=a & groups.g.max-messages=9 | groups.g.overflow=drop-newest | mq
 bridges.b.topics=a out 1 & bridges.b.queue-bytes=1MiB | mqtt.queue.overflow=drop-newest | mqtt.queue.overflow now
 mqtt.connect-timeout=5s & listeners.w.type=websocket & listeners.w.port=8080 | mqtt.connect-timeout=30s | handshakes
 cluster.backup-count=2 | cluster.backup-count=3 | two of three replicas
-access.rules=allow all | access.denied-delivery=drop | keep the queued messages
 validations.v.topics=a | validations.v.mqtt3-action=drop | invalid MQTT 3 messages
 mqtt.queue.transient-messages=100 | mqtt.queue.overflow=drop-newest | is now disconnected
 auth.password-file=p | auth.bind-sessions=true | auth.bind-sessions now

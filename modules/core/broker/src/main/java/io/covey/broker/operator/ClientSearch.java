@@ -7,6 +7,7 @@ import io.covey.broker.query.MergedListing;
 import io.covey.broker.query.PagedQuery;
 import io.covey.broker.query.QueryCallback;
 import io.covey.broker.runtime.ShardStatus;
+import io.covey.bucket.command.AccessCommand;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.RankedQuery;
@@ -111,8 +112,16 @@ public final class ClientSearch {
 
     /** Sends a command to the bucket of a client id. The result is null if the bucket times out or is unavailable. */
     public void command(String clientId, Command command, Consumer<@Nullable Result> answer) {
+        command(lanes.partitionOfClient(clientId), clientId, command, answer);
+    }
+
+    /** Like {@link #command(String, Command, Consumer)}, for the bucket of a partition. */
+    public void command(int partition, AccessCommand command, Consumer<@Nullable Result> answer) {
+        command(partition, "", command, answer);
+    }
+
+    private void command(int partition, String clientId, Command command, Consumer<@Nullable Result> answer) {
         Order order = new Order(answer);
-        int partition = lanes.partitionOfClient(clientId);
         Lane lane = lanes.lane(partition);
         if (!status.takesClients() || lane.isFull()) {
             order.report(null);

@@ -62,14 +62,18 @@ public final class DropReporter {
 
     /** Reports a message that a connection drops instead of sending it. */
     public void reportUnsent(Cause cause, long limit, ClientName receiver, Message message) {
-        DropReason label = Objects.requireNonNull(cause.label());
-        count(label, 1);
+        count(Objects.requireNonNull(cause.label()), 1);
         if (cause.isLogged(message)) {
             events.lost(DropReport.of(receiver.clientId(), cause, limit, message));
         }
+        traceUnsent(cause, receiver, message);
+    }
+
+    /** Shows in a trace why a connection does not send a message, which is no loss. */
+    public void traceUnsent(Cause cause, ClientName receiver, Message message) {
         Tracer tracer = tracing.get();
         if (tracer != null) {
-            tracer.dropped(receiver, message, label);
+            tracer.dropped(receiver, message, Objects.requireNonNull(cause.label()));
         }
     }
 

@@ -257,6 +257,10 @@ public final class ClientEffects implements ConnectionEffects, ClientName {
 
     @Override
     public void reportDropped(DropReport.Cause cause, long limit, Message message) {
+        if (cause == DropReport.Cause.NOT_AUTHORIZED && receiver.subscriptions.wasNeverAllowed(message.topic())) {
+            client.drops().traceUnsent(cause, this, message); // the ACL filters the subscription on purpose
+            return;
+        }
         Map<DropReason, Long> counted = drops == null ? new EnumMap<>(DropReason.class) : drops;
         counted.merge(Objects.requireNonNull(cause.label()), 1L, Long::sum);
         drops = counted;

@@ -15,6 +15,7 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.GroupClaim;
 import io.covey.connection.delivery.OutboundDeliveries;
+import io.covey.connection.spi.Permissions;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
@@ -87,6 +88,21 @@ public final class ClientReceiver implements SubscribingClient, GroupMember, Slo
     @Override
     public String clientId() {
         return session.clientId();
+    }
+
+    @Override
+    public Permissions permissions() {
+        return session.opening().permissions();
+    }
+
+    @Override
+    public String subject() {
+        return session.credential().subject();
+    }
+
+    @Override
+    public long incarnation() {
+        return session.incarnation();
     }
 
     @Override

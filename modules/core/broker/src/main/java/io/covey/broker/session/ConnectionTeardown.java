@@ -111,6 +111,7 @@ public final class ConnectionTeardown {
                     recorded);
             closing = null;
             reporting = true;
+            connection.opening().reserveClientId();
             receiver.queue.flushAcknowledgements(); // they must reach the bucket before the close
             connection.lane().submit(command, true, result -> {
                 reporting = false;

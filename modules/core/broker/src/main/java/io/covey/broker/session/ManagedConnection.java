@@ -48,7 +48,9 @@ record ManagedConnection(
 
     @Override
     public void closeIfRevoked() {
-        session.opening().closeIfRevoked();
+        if (!session.opening().closeIfRevoked()) {
+            session.permissionsChanged();
+        }
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.covey.broker.takeover.SessionOwnership;
 import io.covey.broker.tenant.LocalTenant;
 import io.covey.broker.tenant.ShardTenants;
 import io.covey.broker.tenant.TenantResource;
+import io.covey.bucket.command.AccessCommand;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.FormatVersion;
@@ -82,6 +83,7 @@ public final class SessionOpener {
     private boolean needsRenewal;
 
     private @Nullable String sessionUser;
+    private boolean hasReservedId;
     private Identity identity = Identity.NONE;
     private long kickedUpTo = -1;
     private long waitingSinceMicros = -1;
@@ -211,6 +213,7 @@ public final class SessionOpener {
                 if (closeIfRevoked()) { // revoked while the authenticator was checking it
                     return;
                 }
+                client.permissionsChanged();
             }
             connection.authenticated(step, clock.nowMillis());
             client.settle();
@@ -293,6 +296,7 @@ public final class SessionOpener {
             credential = step.credential();
             permissions = step.permissions();
             connection.renewed(step, clock.nowMillis());
+            client.permissionsChanged();
             if (step.identity() != null && !step.identity().equals(identity)) {
                 identity = step.identity();
                 client.events().renewed(client.name());
@@ -417,6 +421,21 @@ public final class SessionOpener {
         asked = command;
         number = ownership.requesting(client);
         client.lane().submit(command, true, this::answered);
+        hasReservedId = false;
+        reserveClientId();
+    }
+
+    /** Keeps the client id for its user beyond the session, if a rule depends on it now [ownership]. */
+    void reserveClientId() {
+        if (!hasReservedId
+                && sessionUser != null
+                && !sessionUser.equals(Command.OpenSession.ANONYMOUS)
+                && client.hasLastingId()
+                && status.hasFormat(FormatVersion.RESERVED_CLIENT_IDS)
+                && permissions.dependsOnClientId()) {
+            hasReservedId = true;
+            client.lane().submit(new AccessCommand.ReserveClientId(client.clientId(), sessionUser), true, result -> {});
+        }
     }
 
     /** Requests the session again, after the connection on the other shard has closed. */

@@ -446,6 +446,14 @@ public final class ShardConnection
         return parts.recorder().end(this, reason, connection.lastPacketMillis(), clock.nowMillis());
     }
 
+    /** Updates what the bucket stores about the client's access, because its rules may have changed. */
+    void permissionsChanged() {
+        if (isOpen()) {
+            opening.reserveClientId();
+            receiver.subscriptions.permissionsChanged();
+        }
+    }
+
     // Closing.
 
     /** Handles the closed socket. */

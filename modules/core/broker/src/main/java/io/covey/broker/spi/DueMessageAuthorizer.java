@@ -1,8 +1,10 @@
 package io.covey.broker.spi;
 
 import io.covey.protocol.Message;
+import io.covey.routing.ReadScope;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks a will or a delayed message against the current ACL when it is due, and a denied message when it is replayed.
@@ -50,5 +52,13 @@ public interface DueMessageAuthorizer {
      */
     default BooleanSupplier prepare(String clientId, String subject) {
         return () -> true;
+    }
+
+    /**
+     * Returns the topics of a stored subscription that the client may receive now, or null if only its connection can
+     * find that out. Needs {@link #prepare}.
+     */
+    default @Nullable ReadScope readScope(String clientId, String subject, String filter) {
+        return null;
     }
 }

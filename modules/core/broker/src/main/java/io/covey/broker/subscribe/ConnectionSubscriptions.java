@@ -83,7 +83,29 @@ public final class ConnectionSubscriptions {
                 table.add(connection, subscription);
             }
             table.announceRoutes(pipeline.holdBack(PublishWait.ROUTES, OrderingBarrier.MOVED_MILLIS_MAX));
+            table.scopes.widen(connection, subscriptions);
         }
+    }
+
+    /** Lets a persistent session queue the topics that a change of the client's permissions has granted. */
+    public void permissionsChanged() {
+        if (connection.persistent() && connection.session().isOpen()) {
+            table.scopes.widen(connection, list());
+        }
+    }
+
+    /** Returns whether a topic matches only subscriptions that were not allowed it when this connection got them. */
+    public boolean wasNeverAllowed(String topic) {
+        boolean excluded = false;
+        for (Subscription each : list()) {
+            if (TopicFilters.matches(TopicFilters.plainFilter(each.filter()), topic)) {
+                if (!each.excludes(topic)) {
+                    return false;
+                }
+                excluded = true;
+            }
+        }
+        return excluded;
     }
 
     /** Continues the retained messages that earlier connections of the session have not queued. */
@@ -109,7 +131,8 @@ public final class ConnectionSubscriptions {
                 || all.stream().anyMatch(each -> TopicFilters.matches(TopicFilters.plainFilter(each.filter()), topic));
     }
 
-    public void subscribe(int packetId, List<Subscription> wanted) {
+    public void subscribe(int packetId, List<Subscription> requested) {
+        List<Subscription> wanted = table.scopes.withScopes(connection, requested);
         long bytes = table.peakBytes(connection, wanted);
         if (bytes > UNRESERVED_BYTES_MAX && !reserve(packetId, bytes)) {
             table.reportRejected(connection, wanted.get(0));

@@ -40,6 +40,7 @@ public final class ShardSubscriptions {
     private final ShardAddress self;
     private final EventLoop loop;
     private final ShardStatus status;
+    final ScopeChecks scopes;
     private final RouteAnnouncer announcer;
     private final BrokerEvents events;
     private final LocalSubscriptions<Receiver> subscriptions;
@@ -66,6 +67,7 @@ public final class ShardSubscriptions {
         this.self = self;
         this.loop = loop;
         this.status = status;
+        this.scopes = new ScopeChecks(status);
         this.announcer = announcer;
         this.events = events;
         this.subscriptions = subscriptions;
@@ -106,7 +108,9 @@ public final class ShardSubscriptions {
     long peakBytes(SubscribingClient connection, List<Subscription> wanted) {
         long bytes = 0;
         for (Subscription each : wanted) {
-            bytes += subscription(connection, each.filter()) == null ? PEAK_FACTOR * heapBytes(each.filter()) : 0;
+            bytes += subscription(connection, each.filter()) == null
+                    ? PEAK_FACTOR * (heapBytes(each.filter()) + each.scopeBytes())
+                    : 0;
         }
         return bytes;
     }
@@ -141,8 +145,9 @@ public final class ShardSubscriptions {
 
     /** Adds or replaces a subscription, and returns whether it existed. */
     boolean add(SubscribingClient connection, Subscription subscription) {
+        long scopeBytes = subscription.scopeBytes() - scopeBytes(connection, subscription.filter());
         boolean existed = subscriptions.add(connection, subscription);
-        connection.memory().addSubscriptions(existed ? 0 : heapBytes(subscription.filter()));
+        connection.memory().addSubscriptions(scopeBytes + (existed ? 0 : heapBytes(subscription.filter())));
         if (subscription.qos() == QoS.AT_MOST_ONCE && isDeclaredGroup.test(subscription.filter())) {
             events.joinedAtQos0(connection.clientId(), subscription.filter());
         }
@@ -156,13 +161,19 @@ public final class ShardSubscriptions {
         return existed;
     }
 
+    private long scopeBytes(Receiver connection, String filter) {
+        Subscription present = subscription(connection, filter);
+        return present == null ? 0 : present.scopeBytes();
+    }
+
     /** Removes a subscription, and returns whether it existed. */
     boolean remove(SubscribingClient connection, String filter) {
         if (!connection.persistent()) {
             eventReports.unsubscribing(connection.session(), subscription(connection, filter));
         }
+        long scopeBytes = scopeBytes(connection, filter);
         boolean existed = subscriptions.remove(connection, filter);
-        connection.memory().addSubscriptions(existed ? -heapBytes(filter) : 0);
+        connection.memory().addSubscriptions(existed ? -heapBytes(filter) - scopeBytes : 0);
         LocalTenant tenant = existed ? tenants.of(connection.clientId()) : null;
         if (tenant != null) {
             tenant.unsubscribed(1, connection.persistent());

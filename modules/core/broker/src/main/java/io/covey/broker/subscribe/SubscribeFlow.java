@@ -255,6 +255,7 @@ final class SubscribeFlow implements RetainedSearch.Listener {
             for (Subscription subscription : subscriptions) {
                 table.add(connection, subscription);
             }
+            table.scopes.widen(connection, subscriptions); // a sweep may have passed the session since the check
             joined.forEach(Runnable::run);
             search.plan(subscriptions, changed.existed());
             if (withCursors) {
@@ -394,6 +395,10 @@ final class SubscribeFlow implements RetainedSearch.Listener {
     }
 
     private boolean isWanted(FoundMessage found) {
+        String topic = found.message().topic();
+        if (found.subscription().excludes(topic) && !connection.permissions().mayReceive(topic)) {
+            return false;
+        }
         if (found.rejected()) {
             return progress.isOwed(found) && !owner.isObsolete(found.message(), found.subscription());
         }

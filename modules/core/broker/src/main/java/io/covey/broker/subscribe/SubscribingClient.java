@@ -4,6 +4,7 @@ import io.covey.broker.delivery.Receiver;
 import io.covey.broker.event.EventSource;
 import io.covey.broker.memory.ClientMemory;
 import io.covey.bucket.command.Result;
+import io.covey.connection.spi.Permissions;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
@@ -15,6 +16,14 @@ public interface SubscribingClient extends Receiver {
     EventSource session();
 
     ClientMemory memory();
+
+    Permissions permissions();
+
+    /** Returns the {@code Credential.subject} of the client. */
+    String subject();
+
+    /** Returns the incarnation of the client's session. */
+    long incarnation();
 
     void subscribed(int packetId, List<ReasonCode> reasons);
 

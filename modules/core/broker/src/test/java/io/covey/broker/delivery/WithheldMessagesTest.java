@@ -344,7 +344,7 @@ class WithheldMessagesTest {
 
     @ParameterizedTest
     @EnumSource(QueueOverflow.class)
-    void theLimitsOfAQueueApplyToThem(QueueOverflow overflow) {
+    void theLimitsOfAQueueApplyToThemAndBlockNoPublisher(QueueOverflow overflow) {
         BucketLimits all = BucketLimits.DEFAULT;
         cluster = new TestCluster(new BucketLimits(5, all.queueBytesMax(), all.bucketBytesMax(), all.prefetchMin())
                 .withQueueOverflow(overflow));
@@ -365,10 +365,12 @@ class WithheldMessagesTest {
 
         assertThat(received(billing, "a"))
                 .isEqualTo(
-                        overflow == QueueOverflow.DROP_OLDEST ? numbered("a", 8).subList(3, 8) : numbered("a", 5));
+                        overflow == QueueOverflow.DROP_NEWEST
+                                ? numbered("a", 5)
+                                : numbered("a", 8).subList(3, 8));
         assertThat(shop.all(PubAck.class))
-                .filteredOn(ack -> ack.reason() == ReasonCode.QUOTA_EXCEEDED)
-                .hasSize(overflow == QueueOverflow.REFUSE ? 3 : 0);
+                .hasSize(9)
+                .noneMatch(ack -> ack.reason().isError());
     }
 
     @ParameterizedTest

@@ -4,7 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.broker.TestClient;
 import io.covey.broker.TestCluster;
+import io.covey.bucket.command.AccessCommand;
+import io.covey.bucket.command.Command;
+import io.covey.bucket.command.MaintenanceCommand;
+import io.covey.bucket.command.Result;
+import io.covey.bucket.deadletter.DeadLetterBudget;
 import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.GroupDeclaration;
+import io.covey.bucket.model.Partitions;
 import io.covey.connection.spi.AuthenticationStep;
 import io.covey.connection.spi.Credential;
 import io.covey.connection.spi.Permissions;
@@ -24,6 +31,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client id is a user, a dash and a number. Only the user "admin" has a rule for the group. */
 class GroupOwnerTest {
@@ -200,7 +208,84 @@ class GroupOwnerTest {
         connect("worker-0", true).unsubscribe(GROUP);
         pass(100);
 
-        assertThat(join(reader, QoS.AT_LEAST_ONCE)).isEqualTo(ReasonCode.GRANTED_QOS_1);
+        assertThat(joinAsReader()).isEqualTo(ReasonCode.GRANTED_QOS_1);
+    }
+
+    /** Leaves a job as a dead letter of the group, which has no member afterwards. */
+    private void abandonJob() {
+        TestClient worker = connect("worker-1", false);
+        worker.acknowledges = false;
+        cluster.nodes.values().iterator().next().node.state().setDeadLetterBudget(new DeadLetterBudget() {
+            @Override
+            public boolean keepsBacklog(String filter, long publishedAtMillis) {
+                return true;
+            }
+        });
+        join(worker, QoS.AT_LEAST_ONCE);
+        publish("job", QoS.AT_LEAST_ONCE);
+        worker.breakConnection();
+    }
+
+    /** Joins as a user without a rule, and waits for a check of the dead letters. */
+    private ReasonCode joinAsReader() {
+        TestClient reader = connect("reader-1", false);
+        reader.subscribe(GROUP, QoS.AT_LEAST_ONCE);
+        passWithTicks(3);
+        return reader.all(SubAck.class).getFirst().reasons().getFirst();
+    }
+
+    private void passWithTicks(int seconds) {
+        for (int i = 0; i < 4 * seconds; i++) {
+            cluster.tick();
+            pass(250);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2, 200})
+    void theOwnerStaysWhileTheGroupHasDeadLetters(int secondsLater) {
+        abandonJob();
+        passWithTicks(secondsLater);
+        assertThat(joinAsReader()).isEqualTo(ReasonCode.NOT_AUTHORIZED);
+
+        cluster = cluster.restoredTo(3);
+        assertThat(joinAsReader()).isEqualTo(ReasonCode.NOT_AUTHORIZED);
+
+        TestClient admin = connect("admin-1", false);
+        assertThat(join(admin, QoS.AT_LEAST_ONCE)).isEqualTo(ReasonCode.GRANTED_QOS_1);
+        assertThat(join(connect("colleague-1", false), QoS.AT_LEAST_ONCE)).isEqualTo(ReasonCode.GRANTED_QOS_1);
+        assertThat(join(connect("auditor-1", false), QoS.AT_LEAST_ONCE)).isEqualTo(ReasonCode.NOT_AUTHORIZED);
+        assertThat(cluster.buckets.replicasAreEqual()).isTrue();
+    }
+
+    @Test
+    void aPurgeOfTheDeadLettersReleasesTheGroup() {
+        abandonJob();
+        passWithTicks(2);
+        String letters = GroupDeclaration.backlogQueue(GROUP);
+        Command purge = new MaintenanceCommand.PurgeQueue(letters, List.of());
+        cluster.nodes.values().iterator().next().node.command(letters, purge, result -> {});
+        passWithTicks(4);
+
+        assertThat(joinAsReader()).isEqualTo(ReasonCode.GRANTED_QOS_1);
+    }
+
+    @Test
+    void anOperatorGivesAnEndedGroupToAnotherUser() {
+        abandonJob();
+        passWithTicks(2);
+        List<Result> results = new ArrayList<>();
+        int partition = Partitions.ofShared(GROUP, cluster.buckets.count());
+        for (AccessCommand each :
+                List.of(new AccessCommand.FindGroupOwner(GROUP), new AccessCommand.BindGroup(GROUP, "reader"))) {
+            cluster.nodes.values().iterator().next().node.command(partition, each, results::add);
+        }
+        pass(100);
+
+        assertThat(results)
+                .containsExactly(new Result.Owners(true, List.of("worker", "$role/billing")), new Result.Done());
+        assertThat(joinAsReader()).isEqualTo(ReasonCode.GRANTED_QOS_1);
+        assertThat(join(connect("worker-1", false), QoS.AT_LEAST_ONCE)).isEqualTo(ReasonCode.NOT_AUTHORIZED);
     }
 
     @Test

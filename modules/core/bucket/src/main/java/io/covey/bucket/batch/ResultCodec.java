@@ -68,6 +68,12 @@ public final class ResultCodec {
             case APPENDED -> writeAppended(out, (Result.Appended) result);
             case DISPATCHED -> writeDispatched(out, (Result.Dispatched) result);
             case WITHHELD -> writeWithheld(out, (Result.Withheld) result);
+            case OWNERS -> {
+                Result.Owners owners = (Result.Owners) result;
+                ListCodec.write(owners.names(), ByteWriter::string, out.bool(owners.found()));
+                yield out;
+            }
+            case RESTRICTED_SESSIONS -> ((Result.RestrictedSessions) result).write(out);
             case SUPERSEDED -> out.varLong(((Result.Superseded) result).epoch());
             case QOS2_RECEIVED -> writeQos2Received(out, (Result.Qos2Received) result);
             case MESSAGE_ID_CLAIMED -> writeMessageId(out, (Result.MessageIdClaimed) result);
@@ -155,6 +161,8 @@ public final class ResultCodec {
                         in.bool(),
                         readDispatched(in));
 
+            case OWNERS -> new Result.Owners(in.bool(), ListCodec.read(in, ByteReader::string));
+            case RESTRICTED_SESSIONS -> Result.RestrictedSessions.read(in);
             case SUPERSEDED -> new Result.Superseded(in.varLong());
             case QOS2_RECEIVED -> readQos2Received(in);
             case MESSAGE_ID_CLAIMED -> new Result.MessageIdClaimed(in.varLong(), in.varLong(), in.bool(), in.string());

@@ -516,6 +516,9 @@ public sealed interface Command {
     /** The extension point for {@link SpaceCommand}, which is declared in its own file. */
     non-sealed interface SpaceBase extends Command {}
 
+    /** The extension point for {@link AccessCommand}, which is declared in its own file. */
+    non-sealed interface AccessBase extends Command {}
+
     /** The extension point for {@link EventCommand}, which is declared in its own file. */
     non-sealed interface EventBase extends Command {}
 
@@ -554,7 +557,7 @@ public sealed interface Command {
         public long sizeBytes() {
             long bytes = BYTES;
             for (Subscription subscription : subscriptions) {
-                bytes += 2L * subscription.filter().length();
+                bytes += 2L * subscription.filter().length() + subscription.scopeBytes();
             }
             return bytes;
         }
@@ -566,6 +569,9 @@ public sealed interface Command {
 
         @Override
         public int formatMin() {
+            if (subscriptions.stream().anyMatch(each -> each.scope() != null)) {
+                return FormatVersion.READ_SCOPES;
+            }
             return withCursors ? FormatVersion.RETAINED_CURSORS : ANY_FORMAT;
         }
 

@@ -104,6 +104,13 @@ public enum CommandType {
     READ_FLOWS(58),
     CONTINUE_FLOWS(59),
     BIND_SESSION(125),
+    RESERVE_CLIENT_ID(210),
+    FIND_RESERVATION(211),
+    FIND_GROUP_OWNER(212),
+    BIND_GROUP(213),
+    SETTLE_ENDED_GROUPS(214),
+    LIST_RESTRICTED(215),
+    WIDEN_SCOPES(216),
     DELETE_TENANT(118),
     PURGE_OLDEST(140),
     READ_QUEUE_AFTER(141),
@@ -332,6 +339,13 @@ public enum CommandType {
             case CONTINUE_FLOWS -> MaintenanceCommand.ContinueFlows.read(in);
             case FINISH_MOVE -> MaintenanceCommand.FinishMove.read(in);
             case BIND_SESSION -> Command.BindSession.read(in);
+            case RESERVE_CLIENT_ID -> AccessCommand.ReserveClientId.read(in);
+            case FIND_RESERVATION -> AccessCommand.FindReservation.read(in);
+            case FIND_GROUP_OWNER -> AccessCommand.FindGroupOwner.read(in);
+            case BIND_GROUP -> AccessCommand.BindGroup.read(in);
+            case SETTLE_ENDED_GROUPS -> AccessCommand.SettleEndedGroups.read(in);
+            case LIST_RESTRICTED -> AccessCommand.ListRestricted.read(in);
+            case WIDEN_SCOPES -> AccessCommand.WidenScopes.read(in);
             case PURGE_OLDEST -> MaintenanceCommand.PurgeOldest.read(in);
             case READ_QUEUE_AFTER -> MaintenanceCommand.ReadQueueAfter.read(in);
             case DELETE_UNCHANGED -> MaintenanceCommand.DeleteUnchanged.read(in);

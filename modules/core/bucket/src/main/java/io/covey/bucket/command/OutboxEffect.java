@@ -126,6 +126,26 @@ public sealed interface OutboxEffect {
         }
     }
 
+    /** Finds out which of these ended groups have dead letters, and sends {@link AccessCommand.SettleEndedGroups}. */
+    record CheckDeadLetters(long timeMillis, List<String> filters) implements OutboxEffect {
+        @Override
+        public List<Message> messages() {
+            return List.of();
+        }
+
+        @Override
+        public long bytes() {
+            return filters.stream()
+                    .mapToLong(filter -> Command.BYTES + 2L * filter.length())
+                    .sum();
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            ListCodec.write(filters, ByteWriter::string, out.u8(13).varLong(timeMillis));
+        }
+    }
+
     /** Sends a {@link GroupCommand.Update}. */
     record UpdateGroup(GroupUpdate update) implements OutboxEffect {
         @Override
@@ -297,7 +317,8 @@ public sealed interface OutboxEffect {
                         ListCodec.read(in, SpilledEntry::read),
                         ListCodec.read(in, ByteReader::varLong));
             case 12 -> new CheckPublishers(ListCodec.read(in, Command.AdvanceWatermark::read));
-            default -> throw new UnknownFormatException("an outbox effect", tag, 12);
+            case 13 -> new CheckDeadLetters(in.varLong(), ListCodec.read(in, ByteReader::string));
+            default -> throw new UnknownFormatException("an outbox effect", tag, 13);
         };
     }
 }

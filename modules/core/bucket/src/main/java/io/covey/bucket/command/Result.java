@@ -446,6 +446,71 @@ public sealed interface Result {
     }
 
     /**
+     * The owner of a client id or a group.
+     *
+     * @param names the user, and for a group also its roles; empty if a group has no owner
+     */
+    record Owners(boolean found, List<String> names) implements MaintenanceResult {
+        public static final Owners NOT_FOUND = new Owners(false, List.of());
+
+        @Override
+        public ResultType type() {
+            return ResultType.OWNERS;
+        }
+    }
+
+    /**
+     * The result of {@link AccessCommand.ListRestricted}.
+     *
+     * @param next where the next slice starts, or 0 after the last
+     */
+    record RestrictedSessions(List<Session> sessions, long next) implements MaintenanceResult {
+        /**
+         * A session with the selected subscriptions.
+         *
+         * @param user its owner, or the empty string
+         * @param withheld the number of messages that its store has, if the query has asked for those
+         */
+        public record Session(
+                String clientId,
+                long incarnation,
+                String user,
+                List<Subscription> subscriptions,
+                int withheld,
+                WithheldState state) {
+            private static void write(ByteWriter out, Session session) {
+                out.string(session.clientId).varLong(session.incarnation).string(session.user);
+                ListCodec.write(session.subscriptions, (to, each) -> each.write(to), out);
+                session.state.write(out.varInt(session.withheld));
+            }
+
+            private static Session read(ByteReader in) {
+                return new Session(
+                        in.string(),
+                        in.varLong(),
+                        in.string(),
+                        ListCodec.read(in, Subscription::read),
+                        in.varInt(),
+                        WithheldState.read(in));
+            }
+        }
+
+        @Override
+        public ResultType type() {
+            return ResultType.RESTRICTED_SESSIONS;
+        }
+
+        public ByteWriter write(ByteWriter out) {
+            ListCodec.write(sessions, Session::write, out);
+            return out.varLong(next);
+        }
+
+        public static RestrictedSessions read(ByteReader in) {
+            return new RestrictedSessions(ListCodec.read(in, Session::read), in.varLong());
+        }
+    }
+
+    /**
      * The result of {@link Command.Withhold}.
      *
      * @param kept the denied sequences that stay dispatched, because their messages may have to return to a group

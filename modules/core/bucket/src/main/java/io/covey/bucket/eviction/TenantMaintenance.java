@@ -212,6 +212,7 @@ public final class TenantMaintenance {
             deleted += retained.deleteBelow(prefix, max);
         }
         boolean hasRecords = sessions.lastConnections().deleteOf(tenant, max);
+        hasRecords |= sessions.reservedIds().deleteOf(tenant, max);
         return new Result.SessionsDeleted(deleted, hasRecords || ledger.has(delete.tenant()));
     }
 

@@ -50,9 +50,8 @@ public final class Declarations {
             if (quotaReason != null) {
                 return new Result.QuotaExceeded(quotaReason);
             }
-            group = new Group(filter, groups.context, null);
-            groups.add(group);
-            if (groups.context.memory().hasFormat(FormatVersion.OWNERS)) {
+            group = groups.create(filter);
+            if (group.owners().isEmpty() && groups.context.memory().hasFormat(FormatVersion.OWNERS)) {
                 group.setOwners(
                         GroupClaim.OPERATOR); // or any reader could take the backlog before the first worker starts
             }

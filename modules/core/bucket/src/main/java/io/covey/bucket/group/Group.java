@@ -125,6 +125,10 @@ final class Group implements GroupHome {
         return owners.isEmpty() && members.values().stream().anyMatch(Membership::isConnected);
     }
 
+    List<String> owners() {
+        return owners;
+    }
+
     void setOwners(List<String> principals) {
         context.memory().add(GroupClaim.bytesOf(principals) - GroupClaim.bytesOf(owners));
         owners = principals;

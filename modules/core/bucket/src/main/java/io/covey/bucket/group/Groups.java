@@ -1,5 +1,6 @@
 package io.covey.bucket.group;
 
+import io.covey.bucket.command.AccessCommand;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.GroupCommand;
@@ -20,12 +21,14 @@ import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SharedPolicy;
 import io.covey.bucket.outbox.Outbox;
+import io.covey.bucket.owner.EndedGroups;
 import io.covey.bucket.queue.SpillIndex;
 import io.covey.bucket.session.RouteCounts;
 import io.covey.protocol.Message;
 import io.covey.routing.ShardAddress;
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -59,6 +62,7 @@ public final class Groups {
     final Map<QueueName, GroupPart> parts = new LinkedHashMap<>();
     private final Set<Group> spread = new LinkedHashSet<>();
     private final RouteCounts routes;
+    private final EndedGroups ended;
     private final DeduplicationTable origins;
 
     public Groups(
@@ -76,11 +80,16 @@ public final class Groups {
                 new ArrayDeque<>(),
                 new HashMap<>());
         this.routes = routes;
+        this.ended = new EndedGroups(memory, outbox);
         this.origins = origins;
     }
 
     public boolean isEmpty() {
         return homes.isEmpty() && parts.isEmpty();
+    }
+
+    public EndedGroups ended() {
+        return ended;
     }
 
     public Histories histories() {
@@ -166,7 +175,10 @@ public final class Groups {
     public Result join(SharedCommand.Join join) {
         Group group = homes.get(join.filter());
         GroupClaim claim = join.claim();
-        if (group != null && claim != null && !group.admits(join.clientId(), join.incarnation(), claim)) {
+        if (claim != null
+                && (group == null
+                        ? isKeptForOthers(join.filter(), claim)
+                        : !group.admits(join.clientId(), join.incarnation(), claim))) {
             return new Result.BoundToOtherUser();
         }
         Membership present = group == null ? null : group.member(join.clientId());
@@ -182,8 +194,7 @@ public final class Groups {
             return new Result.QuotaExceeded(quotaReason);
         }
         if (group == null) {
-            group = new Group(join.filter(), context, null);
-            add(group);
+            group = create(join.filter());
         }
         if (present == null || present.epoch() <= join.epoch()) {
             if (present != null && present.incarnation() != join.incarnation()) {
@@ -204,6 +215,46 @@ public final class Groups {
             return new Result.Superseded(present.epoch());
         }
         return isDeletingParts(group) ? EmptyResults.FENCED : EmptyResults.DONE;
+    }
+
+    /** Adds an empty group. It belongs to the owner of an earlier one that may have left dead letters. */
+    Group create(String filter) {
+        Group group = new Group(filter, context, null);
+        group.setOwners(ended.remove(filter));
+        add(group);
+        return group;
+    }
+
+    private boolean isKeptForOthers(String filter, GroupClaim claim) { // [ownership]
+        List<String> owners = ended.ownersOf(filter);
+        return owners != null && !claim.granted() && Collections.disjoint(owners, claim.principals());
+    }
+
+    private void keepOwners(Group group, boolean deletesParts) {
+        if (!group.owners().isEmpty() && context.memory().hasFormat(FormatVersion.KEPT_GROUP_OWNERS)) {
+            ended.add(
+                    group.filter(),
+                    group.owners(),
+                    deletesParts,
+                    context.memory().delivery().nowMillis());
+        }
+    }
+
+    /** Applies {@link AccessCommand.FindGroupOwner}. */
+    public Result ownersOf(String filter) {
+        Group group = homes.get(filter);
+        List<String> owners = group == null ? ended.ownersOf(filter) : group.owners();
+        return owners == null ? Result.Owners.NOT_FOUND : new Result.Owners(true, owners);
+    }
+
+    /** Applies {@link AccessCommand.BindGroup}. */
+    public Result bind(AccessCommand.BindGroup bind) {
+        Group group = homes.get(bind.filter());
+        if (group != null) {
+            group.setOwners(List.of(bind.user()));
+        }
+        ended.setOwners(bind.filter(), List.of(bind.user()));
+        return EmptyResults.DONE;
     }
 
     /**
@@ -229,9 +280,14 @@ public final class Groups {
         return EmptyResults.DONE;
     }
 
-    /** Returns {@link Result.Fenced} if the group may be about to get an owner. */
+    /** Returns {@link Result.Fenced} if the group may be about to get an owner, or to lose it. */
     Result check(GroupCommand.CheckClaim check) {
         Group group = homes.get(check.filter());
+        if (group == null && isKeptForOthers(check.filter(), check.claim())) {
+            return ended.confirm(check.filter(), context.memory().delivery().nowMillis())
+                    ? new Result.BoundToOtherUser()
+                    : EmptyResults.FENCED;
+        }
         if (group == null || group.admits(check.clientId(), check.incarnation(), check.claim())) {
             return EmptyResults.DONE;
         }
@@ -296,6 +352,9 @@ public final class Groups {
         Group group = homes.get(filter);
         if (group == null || (!group.hasReceiver() && group.queue.abandoned == null)) {
             if (context.keepsBacklogs()) {
+                if (!messages.isEmpty()) {
+                    ended.letterAdded(filter);
+                }
                 messages.forEach(
                         message -> context.abandon(QueueName.ofGroup(filter, QueueName.HOME), Loan.ANY_KEY, message));
             } else {
@@ -344,6 +403,7 @@ public final class Groups {
         updateRoute(group);
         clearIfAbandoned(group, keepsMessages);
         if (group.isEmpty() && group.queue.abandoned == null) {
+            keepOwners(group, false);
             group.queue.delete();
             group.setOwners(List.of());
             homes.remove(group.filter());
@@ -360,6 +420,9 @@ public final class Groups {
             group.queue.clear();
         }
         if (group.spread != null) {
+            if (keepsMessages) {
+                keepOwners(group, true);
+            }
             group.spread.delete(keepsMessages);
             group.spread = null;
             spread.remove(group);
@@ -391,6 +454,7 @@ public final class Groups {
 
     public void tick(long nowMillis) {
         homes.values().forEach(group -> group.tick(nowMillis));
+        ended.tick(nowMillis);
         for (GroupPart part : parts.values()) {
             part.queue.tick(nowMillis);
             part.reportSize();

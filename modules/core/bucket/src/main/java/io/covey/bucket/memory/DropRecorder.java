@@ -68,13 +68,23 @@ public final class DropRecorder {
     }
 
     public void record(DropReport drop) {
-        if (SessionKind.isWithheld(drop.receiver())) {
-            String client = SessionKind.receiverOf(drop.receiver());
-            record(new DropReport(client, drop.cause(), drop.limit(), drop.topic(), drop.count()));
+        if (!SessionKind.isWithheld(drop.receiver())) {
+            record(drop, drop);
             return;
         }
+        DropReport ofClient = drop.forReceiver(SessionKind.receiverOf(drop.receiver()), drop.count());
+        boolean lacksSpace = drop.isOverflow() || drop.isEviction();
+        record(
+                ofClient,
+                lacksSpace
+                        ? new DropReport(
+                                ofClient.receiver(), DropReport.Cause.WITHHELD_FULL, 0, drop.topic(), drop.count())
+                        : ofClient);
+    }
+
+    private void record(DropReport event, DropReport drop) {
         if (events != null) {
-            events.accept(drop);
+            events.accept(event);
         }
         if (!recording || drop.count() == 0 || SelfTestClient.matches(drop.receiver())) {
             return;

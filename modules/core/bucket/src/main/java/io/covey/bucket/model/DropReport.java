@@ -47,6 +47,8 @@ public record DropReport(String receiver, Cause cause, long limit, String topic,
         EVICTED_FOR_NODE(DropReason.ABSENT_SESSION),
         /** The message was evicted because the queues on a node's disk had reached their limit of bytes. */
         EVICTED_FOR_DISK(DropReason.ABSENT_SESSION),
+        /** A withheld message was dropped for lack of space. Only the log has this cause. */
+        WITHHELD_FULL(null),
         /** No node could read the message from its disk, and the operator has accepted the loss. */
         UNREADABLE(null),
         /** A retained message for a new subscription did not fit into the bucket's limit of bytes. */
@@ -195,6 +197,11 @@ public record DropReport(String receiver, Cause cause, long limit, String topic,
 
     public boolean isOverflow() {
         return cause == Cause.QUEUE_MESSAGES || cause == Cause.QUEUE_BYTES;
+    }
+
+    /** Returns whether a full node has evicted the messages. */
+    public boolean isEviction() {
+        return cause == Cause.EVICTED_FOR_BUCKET || cause == Cause.EVICTED_FOR_NODE || cause == Cause.EVICTED_FOR_DISK;
     }
 
     /** Returns a report with the same cause for another receiver and count. */

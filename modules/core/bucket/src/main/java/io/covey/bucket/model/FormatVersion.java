@@ -109,6 +109,12 @@ public final class FormatVersion {
     /** Buckets can list the data of users, and a deleted user stays hidden until its data is deleted too. */
     public static final int USER_DELETIONS = 16;
 
+    /** A subscription queues only the topics that the ACL has allowed it, and withheld messages block no publisher. */
+    public static final int READ_SCOPES = 16;
+
+    /** A group keeps its owner while it has dead letters, and an operator can change the owner. */
+    public static final int KEPT_GROUP_OWNERS = 16;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 16;
 

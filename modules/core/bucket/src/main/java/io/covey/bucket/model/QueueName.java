@@ -60,7 +60,12 @@ public record QueueName(String name, boolean group, int part, boolean setAside) 
 
     /** Returns the id of the session that stores this queue; the inverse of {@link #attributed}. */
     public String sessionId() {
-        return !group && part == WITHHELD ? SessionKind.withheldFrom(name) : name;
+        return isWithheld() ? SessionKind.withheldFrom(name) : name;
+    }
+
+    /** Returns whether this {@link #attributed} name stands for a client's withheld messages. */
+    public boolean isWithheld() {
+        return !group && part == WITHHELD;
     }
 
     public boolean isBroadcastLog() {

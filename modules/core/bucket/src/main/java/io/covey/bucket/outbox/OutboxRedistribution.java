@@ -41,6 +41,9 @@ public final class OutboxRedistribution {
         if (effect instanceof OutboxEffect.UpdateGroup each && !(each.update() instanceof GroupUpdate.Delete)) {
             return; // a group that has moved sends its state again
         }
+        if (effect instanceof OutboxEffect.CheckDeadLetters) {
+            return; // a later Tick repeats it
+        }
         if (effect instanceof OutboxEffect.CheckPublishers) {
             return; // a restore keeps only the records of unfinished publishes
         }

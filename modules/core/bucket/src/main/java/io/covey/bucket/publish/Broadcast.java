@@ -189,7 +189,8 @@ final class Broadcast {
     private List<QueuedMessage> entriesFor(List<Subscription> subscriptions) {
         List<SubscriptionMatch> copies = new ArrayList<>(List.of(new SubscriptionMatch()));
         for (Subscription subscription : subscriptions) {
-            if (TopicFilters.matches(subscription.filter(), held.message().topic())) {
+            String topic = held.message().topic();
+            if (TopicFilters.matches(subscription.filter(), topic) && !subscription.excludes(topic)) {
                 if (subscription.separateCopy()) {
                     copies.add(new SubscriptionMatch());
                 }

@@ -99,7 +99,7 @@ public final class QueueProbe {
         DeliveryQueue store = withholding != null && withholding.mayDeny(topic)
                 ? sessions.withheld().peek(durable)
                 : null;
-        return withholding == null || store == null
+        return withholding == null || store == null || store.isExpendable()
                 ? own
                 : own.plus(new QueueSize(
                         own.queue(),

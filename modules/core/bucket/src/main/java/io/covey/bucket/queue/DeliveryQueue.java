@@ -6,6 +6,7 @@ import io.covey.bucket.memory.QueueObserver;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.QueueName;
@@ -72,6 +73,18 @@ public final class DeliveryQueue implements SpillableQueue {
         this.withheld = SessionKind.isWithheld(clientId);
         this.dispatched = new DispatchedMessages(memoryAccount.delivery());
         this.waiting = new Backlog(memoryAccount, spillIndex);
+    }
+
+    /** Returns whether this queue stores withheld messages, and drops the oldest instead of rejecting a publish. */
+    public boolean isExpendable() {
+        return withheld && memoryAccount.hasFormat(FormatVersion.READ_SCOPES);
+    }
+
+    @Override
+    public BucketLimits effective(BucketLimits bucket) {
+        return isExpendable() && bucket.queueOverflow() == QueueOverflow.REFUSE && bucket.limitsQueues()
+                ? bucket.withQueueOverflow(QueueOverflow.DROP_OLDEST)
+                : bucket;
     }
 
     @Override

@@ -128,12 +128,13 @@ public final class Withholding {
     }
 
     /** Moves a denied entry to the end of the store, within its limits. An unknown sequence is ignored. */
-    public void moveDenied(DeliveryQueue queue, long sequence, DeliveryQueue store, BucketLimits limits) {
+    public void moveDenied(DeliveryQueue queue, long sequence, DeliveryQueue store, BucketLimits ofBucket) {
         QueuedMessage entry = queue.dispatched().release(sequence);
         if (entry == null) {
             return;
         }
-        if (limits.queueOverflow() == QueueOverflow.REFUSE // the publishers are rejected instead
+        BucketLimits limits = store.effective(ofBucket);
+        if (limits.queueOverflow() == QueueOverflow.REFUSE // no limit, or an earlier format that rejects the publishers
                 || queue.backlog().holdsReceipts()
                 || store.dropOldestToFit(entry.queueBytes(), limits)) {
             recordTopic(entry.held().message().topic());

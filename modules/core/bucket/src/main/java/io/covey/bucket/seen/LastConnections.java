@@ -157,7 +157,8 @@ public final class LastConnections {
 
     private void addEnded(String clientId, LastConnection last) {
         String prefix = prefixOf(clientId);
-        RecordBlocks table = ended.computeIfAbsent(prefix, first -> new RecordBlocks());
+        RecordBlocks table =
+                ended.computeIfAbsent(prefix, first -> new RecordBlocks(PackedConnections::disconnectedAtMillis));
         long before = table.bytes();
         table.add(new RecordBlocks.Entry(clientId, codec.pack(last, true, clientId, null)));
         resized(prefix, table, before);
@@ -296,7 +297,7 @@ public final class LastConnections {
         outages.read(in);
         for (int i = ListCodec.count(in); i > 0; i--) {
             String prefix = in.string();
-            RecordBlocks table = new RecordBlocks();
+            RecordBlocks table = new RecordBlocks(PackedConnections::disconnectedAtMillis);
             table.read(in);
             ended.put(prefix, table);
             resized(prefix, table, 0);

@@ -14,27 +14,26 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sorts the records of closed connections by client id, and finds the oldest. An object per record would take more heap
+ * Sorts the records of clients without a session by client id, and finds the oldest. An object per record would take more heap
  * than the record, so they are stored in blocks, where each client id omits the prefix that it shares with the previous
  * one. Snapshots keep the blocks, so that they are equal on all replicas.
  */
-final class RecordBlocks {
+public final class RecordBlocks {
     private static final int RECORDS_MAX = 32;
     /** The heap size of a block without its records, including its entries in both indexes. */
     private static final int BLOCK_BYTES = 176;
 
     private static final int RECORD_CAPACITY = 64;
 
-    record Entry(String clientId, byte[] packed) {
-        long disconnectedAtMillis() {
-            return PackedConnections.disconnectedAtMillis(packed);
-        }
-    }
+    /** A client id with its record. */
+    @SuppressWarnings("ArrayRecordComponent") // never changed or compared
+    public record Entry(String clientId, byte[] packed) {}
 
-    private static final class Block {
+    private final class Block {
         private final String firstId;
         private final long oldestMillis;
         private final byte[] bytes;
@@ -47,7 +46,7 @@ final class RecordBlocks {
                 int shared = sharedPrefix(previous, entry.clientId);
                 out.varInt(shared).string(entry.clientId.substring(shared)).blob(entry.packed);
                 previous = entry.clientId;
-                oldest = Math.min(oldest, entry.disconnectedAtMillis());
+                oldest = Math.min(oldest, timeOf.applyAsLong(entry.packed));
             }
             this.firstId = entries.getFirst().clientId;
             this.oldestMillis = oldest;
@@ -62,7 +61,13 @@ final class RecordBlocks {
     private final NavigableMap<String, Block> byFirstId = new TreeMap<>();
     private final NavigableSet<Block> byAge = new TreeSet<>(
             Comparator.<Block>comparingLong(block -> block.oldestMillis).thenComparing(block -> block.firstId));
+    private final ToLongFunction<byte[]> timeOf;
     private long bytes;
+
+    /** @param timeOf reads the time of the disconnect from a record */
+    public RecordBlocks(ToLongFunction<byte[]> timeOf) {
+        this.timeOf = timeOf;
+    }
 
     private static int sharedPrefix(String left, String right) {
         int max = Math.min(left.length(), right.length());
@@ -87,17 +92,17 @@ final class RecordBlocks {
         return entries;
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return byFirstId.isEmpty();
     }
 
     /** Returns the estimated heap size. Snapshots record the total, so the formula must not change. */
-    long bytes() {
+    public long bytes() {
         return bytes;
     }
 
     /** Adds the record of a client id that has none. */
-    void add(Entry entry) {
+    public void add(Entry entry) {
         Map.Entry<String, Block> floor = byFirstId.floorEntry(entry.clientId);
         Map.Entry<String, Block> nearest = floor == null ? byFirstId.firstEntry() : floor;
         List<Entry> entries = nearest == null ? new ArrayList<>() : take(nearest.getValue());
@@ -105,8 +110,16 @@ final class RecordBlocks {
         store(entries);
     }
 
+    /** Returns the record of a client id, or null. */
+    public byte @Nullable [] find(String clientId) {
+        Map.Entry<String, Block> floor = byFirstId.floorEntry(clientId);
+        List<Entry> entries = floor == null ? List.of() : decode(floor.getValue().bytes);
+        int index = indexOf(entries, clientId);
+        return index < 0 ? null : entries.get(index).packed;
+    }
+
     /** Removes and returns the record of a client id, or returns null. */
-    byte @Nullable [] remove(String clientId) {
+    public byte @Nullable [] remove(String clientId) {
         Map.Entry<String, Block> floor = byFirstId.floorEntry(clientId);
         if (floor == null) {
             return null;
@@ -130,7 +143,7 @@ final class RecordBlocks {
     /** Removes and returns the record of the oldest disconnect. There must be one. */
     byte[] removeOldest() {
         List<Entry> entries = take(byAge.first());
-        Entry oldest = Collections.min(entries, Comparator.comparingLong(Entry::disconnectedAtMillis));
+        Entry oldest = Collections.min(entries, Comparator.comparingLong(entry -> timeOf.applyAsLong(entry.packed)));
         entries.remove(indexOf(entries, oldest.clientId));
         store(entries);
         return oldest.packed;
@@ -175,7 +188,7 @@ final class RecordBlocks {
     }
 
     /** Iterates the records from this client id on. Valid until a record is added or removed. */
-    Iterator<Entry> from(String clientId) {
+    public Iterator<Entry> from(String clientId) {
         String first = Objects.requireNonNullElse(byFirstId.floorKey(clientId), clientId);
         return byFirstId.tailMap(first, true).values().stream()
                 .flatMap(block -> decode(block.bytes).stream())
@@ -183,12 +196,12 @@ final class RecordBlocks {
                 .iterator();
     }
 
-    void write(ByteWriter out) {
+    public void write(ByteWriter out) {
         out.varInt(byFirstId.size());
         byFirstId.values().forEach(block -> out.blob(block.bytes));
     }
 
-    void read(ByteReader in) {
+    public void read(ByteReader in) {
         for (int i = ListCodec.count(in); i > 0; i--) {
             link(new Block(decode(in.blob())));
         }

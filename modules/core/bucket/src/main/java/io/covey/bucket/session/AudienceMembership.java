@@ -11,6 +11,7 @@ import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.Message;
 import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.TopicFilters;
+import io.covey.routing.ReadScope;
 import io.covey.routing.Subscription;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -87,7 +88,9 @@ public final class AudienceMembership {
     /** An audience does not check the withheld messages of its members against their limits. */
     private boolean hasFullStore(DurableState session) {
         DeliveryQueue store = WithheldQueues.peek(sessions, session);
-        return store != null && !store.admits(store.bytes() / Math.max(1, store.messages()), memoryAccount.limits());
+        return store != null
+                && !store.isExpendable()
+                && !store.admits(store.bytes() / Math.max(1, store.messages()), memoryAccount.limits());
     }
 
     /** Groups the popular subscriptions so that no topic matches two groups, which would queue its message twice. */
@@ -99,6 +102,7 @@ public final class AudienceMembership {
             popular.removeIf(each -> Namespace.isScoped(each.filter()));
         }
         popular.subList(Math.min(FILTERS_MAX, popular.size()), popular.size()).clear();
+        popular.replaceAll(AudienceMembership::withoutSubject);
         List<Audience.Key> keys = new ArrayList<>();
         while (!popular.isEmpty()) {
             Audience.Key key = new Audience.Key(session.queue().tenant(), takeOverlapping(popular));
@@ -108,6 +112,12 @@ public final class AudienceMembership {
             }
         }
         return keys;
+    }
+
+    /** Lets the clients of different users share an audience, if they may read the same topics. */
+    private static Subscription withoutSubject(Subscription subscription) {
+        ReadScope scope = subscription.scope();
+        return scope != null && scope.isPartial() ? subscription.withScope(scope.withSubject("")) : subscription;
     }
 
     /** Such audiences need no limit, because each takes a popular filter. */

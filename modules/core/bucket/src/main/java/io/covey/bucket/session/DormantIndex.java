@@ -37,6 +37,8 @@ public final class DormantIndex {
         BROADCASTS,
         /** Its backlog includes withheld messages, which another queue has. */
         WITHHOLDS,
+        /** It has a subscription whose scope is partial. */
+        PARTIAL_SCOPES,
         /** The spill planner has yet to check it for a read. */
         READ_REQUESTED
     }
@@ -120,6 +122,10 @@ public final class DormantIndex {
         mark(Trait.REVIEWED, slot, spilled != null && spilled.needsReviews());
         mark(Trait.BROADCASTS, slot, reader != null);
         mark(Trait.WITHHOLDS, slot, durable.queue().backlog().withholding() != null);
+        mark(
+                Trait.PARTIAL_SCOPES,
+                slot,
+                index.hasPartialScopes() && !durable.partialSubscriptions().isEmpty());
         mark(Trait.READ_REQUESTED, slot, readsRuns || readsLogs);
         savedBytes += savedBy(durable);
         measure(durable);

@@ -10,6 +10,7 @@ import io.covey.bucket.queue.SharedSubscriptionState;
 import io.covey.bucket.queue.SpillIndex;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.FilterList;
+import io.covey.routing.ReadScope;
 import io.covey.routing.Subscription;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,7 +87,8 @@ public final class DurableState {
     }
 
     /**
-     * Adds or replaces a subscription.
+     * Adds or replaces a subscription. It keeps the topics of its earlier scope, so that a client that subscribes again
+     * while the ACL is wrong loses nothing.
      *
      * @return whether the session was subscribed to this filter before
      */
@@ -96,14 +98,17 @@ public final class DurableState {
             if (isShared(subscription.filter())) {
                 present.replace(subscription); // [MQTT-3.8.4-3]
             } else {
-                index.replace(present, subscription); // [MQTT-3.8.4-3]
+                Subscription before = present.subscription();
+                Subscription after = subscription.withScope(ReadScope.union(before.scope(), subscription.scope()));
+                addSubscriptionBytes(after.scopeBytes() - before.scopeBytes(), index);
+                index.replace(present, after); // [MQTT-3.8.4-3]
             }
             return true;
         }
         Subscriber subscriber = new Subscriber(this, subscription);
         subscribers.add(subscriber);
         index.countForTenant(queue.tenant(), 1);
-        addSubscriptionBytes(Subscriber.bytesOf(subscription.filter()), index);
+        addSubscriptionBytes(Subscriber.bytesOf(subscription), index);
         if (isShared(subscription.filter())) {
             shares = with(shares, new SharedSubscriptionState(subscription.filter()));
             index.countShared(1);
@@ -121,14 +126,14 @@ public final class DurableState {
         }
         subscribers.add(new Subscriber(this, subscription));
         index.countForTenant(queue.tenant(), 1);
-        addSubscriptionBytes(Subscriber.bytesOf(subscription.filter()), index);
+        addSubscriptionBytes(Subscriber.bytesOf(subscription), index);
         index.count(subscription, 1);
     }
 
     /** Adds a subscription of a dormant session, which the bucket already counts. */
     void addAccounted(Subscription subscription) {
         subscribers.add(new Subscriber(this, subscription));
-        subscriptionBytes += Subscriber.bytesOf(subscription.filter());
+        subscriptionBytes += Subscriber.bytesOf(subscription);
     }
 
     void forEachSubscriber(Consumer<Subscriber> action) {
@@ -167,7 +172,7 @@ public final class DurableState {
             return false;
         }
         index.countForTenant(queue.tenant(), -1);
-        addSubscriptionBytes(-Subscriber.bytesOf(filter), index);
+        addSubscriptionBytes(-Subscriber.bytesOf(present.subscription()), index);
         SharedSubscriptionState share = share(filter);
         if (share == null) {
             index.remove(present);
@@ -305,6 +310,13 @@ public final class DurableState {
     public List<Subscription> subscriptions() {
         List<Subscription> list = new ArrayList<>(subscribers.size());
         subscribers.forEach(subscriber -> list.add(subscriber.subscription()));
+        return list;
+    }
+
+    /** Returns the subscriptions whose scope is partial, oldest first. */
+    List<Subscription> partialSubscriptions() {
+        List<Subscription> list = subscriptions();
+        list.removeIf(each -> !each.isPartial());
         return list;
     }
 

@@ -1,5 +1,6 @@
 package io.covey.bucket.session;
 
+import io.covey.bucket.command.AccessCommand;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.EmptyResults;
@@ -108,9 +109,30 @@ public final class SessionCommands {
         sessions.update(durable.session());
     }
 
-    /** Changes the user who may open a session. A connection that has the session keeps it. */
+    /** Applies {@link AccessCommand.ReserveClientId}. */
+    public Result reserve(AccessCommand.ReserveClientId reserve) {
+        SessionState session = sessions.find(reserve.clientId());
+        if (session != null && reserve.user().equals(session.user())) {
+            session.setIdClaim(SessionState.IdClaim.CONFIRMED);
+        }
+        return EmptyResults.DONE;
+    }
+
+    /** Applies {@link AccessCommand.FindReservation}. */
+    public Result find(AccessCommand.FindReservation query) {
+        String owner = sessions.reservedIds().ownerOf(query.clientId());
+        return owner == null ? Result.Owners.NOT_FOUND : new Result.Owners(true, List.of(owner));
+    }
+
+    /** Changes the user who may open a session, or use a reserved client id. A connection that has the session keeps it. */
     public Result bind(Command.BindSession bind, long nowMillis) {
         SessionState session = sessions.findUnexpired(bind.clientId(), nowMillis);
+        if (session == null && sessions.reservedIds().remove(bind.clientId())) {
+            if (!bind.user().equals(Command.OpenSession.ANONYMOUS)) {
+                sessions.reservedIds().add(bind.clientId(), bind.user(), nowMillis);
+            }
+            return EmptyResults.DONE;
+        }
         if (session == null || session.kind() != SessionKind.CLIENT) {
             return EmptyResults.FENCED;
         }
@@ -123,9 +145,8 @@ public final class SessionCommands {
         if (sessions.counted() >= memoryAccount.limits().sessionsMax()) {
             return QuotaReason.SESSIONS;
         }
-        long added = prepare.subscriptions().stream()
-                .mapToLong(subscription -> Subscriber.bytesOf(subscription.filter()))
-                .sum();
+        long added =
+                prepare.subscriptions().stream().mapToLong(Subscriber::bytesOf).sum();
         if (added > MemoryShare.SESSION_SUBSCRIPTION_BYTES
                 && memoryAccount.limits().isExhausted(MemoryShare.SUBSCRIPTIONS)) {
             return QuotaReason.NODE;
@@ -140,7 +161,7 @@ public final class SessionCommands {
         for (Subscription subscription : subscriptions) {
             String filter = subscription.filter();
             if (!durable.isSubscribed(filter) && added.add(filter)) {
-                bytes += Subscriber.bytesOf(filter);
+                bytes += Subscriber.bytesOf(subscription);
             }
         }
         return bytes;

@@ -33,6 +33,11 @@ public final class SessionSnapshot {
     /** Beside a session's window: its last connection follows, and its times have a short form. The flags have no free bit. */
     private static final int RECORDED = 1 << 20;
 
+    /** The position of the {@link SessionState.IdClaim}, between the window and {@link #RECORDED}. */
+    private static final int CLAIM_SHIFT = 18;
+
+    private static final List<SessionState.IdClaim> CLAIMS = List.of(SessionState.IdClaim.values());
+
     private final MemoryAccount memoryAccount;
     private final SpillIndex spillIndex;
     private final SubscriptionIndex index;
@@ -121,7 +126,9 @@ public final class SessionSnapshot {
             will.write(out);
         }
         byte[] packed = session.packedConnection();
-        out.varInt(session.connectionWindow() | (packed == null ? 0 : RECORDED)).varLong(session.expirySeconds());
+        int claim = CLAIMS.indexOf(session.idClaim()) << CLAIM_SHIFT;
+        out.varInt(session.connectionWindow() | claim | (packed == null ? 0 : RECORDED))
+                .varLong(session.expirySeconds());
         if (packed == null || will != null) {
             out.i64(session.willDueAtMillis());
         }
@@ -217,7 +224,8 @@ public final class SessionSnapshot {
         ShardAddress owner = (flags & 2) != 0 ? ShardAddress.read(in) : null;
         Will will = (flags & 4) != 0 ? Will.read(in) : null;
         int window = in.varInt();
-        session.restoreConnection(epoch, ticket, owner, window & ~RECORDED);
+        session.restoreConnection(epoch, ticket, owner, window & ((1 << CLAIM_SHIFT) - 1));
+        session.setIdClaim(CLAIMS.get((window & ~RECORDED) >> CLAIM_SHIFT));
         if ((window & RECORDED) == 0) {
             session.restoreEnd(will, in.varLong(), in.i64(), in.i64());
         } else {

@@ -40,6 +40,8 @@ public final class SessionState implements EventSubject, LastConnections.Holder 
     /** The only user who may open this session, or null if any client may. */
     private @Nullable String user;
 
+    private IdClaim idClaim = IdClaim.NONE;
+
     /** The details of the latest connection, or null unless something selects client events. */
     private @Nullable ClientDetails client;
     /** The current or last connection, as {@link LastConnections} encodes it, or null if none is recorded. */
@@ -72,6 +74,14 @@ public final class SessionState implements EventSubject, LastConnections.Holder 
     int slot;
     /** What the session counts in the list of idle sessions of the {@link SessionStore}, or 0 if it is not listed. */
     int idleItems;
+
+    /** Whether the client id stays with the session's user after the session ends. The ordinals are serialized. */
+    enum IdClaim {
+        NONE,
+        /** An earlier connection has reserved the id, and the current one has not yet. */
+        INHERITED,
+        CONFIRMED
+    }
 
     SessionState(
             String clientId, long incarnation, boolean durable, MemoryAccount memoryAccount, SpillIndex spillIndex) {
@@ -153,13 +163,28 @@ public final class SessionState implements EventSubject, LastConnections.Holder 
         user = Command.OpenSession.ANONYMOUS.equals(newUser) ? null : newUser;
     }
 
-    /** Returns whether the session is bound to another user than the one who connects. An expired session is not. */
+    IdClaim idClaim() {
+        return idClaim;
+    }
+
+    void setIdClaim(IdClaim claim) {
+        idClaim = claim;
+    }
+
+    /**
+     * Returns whether the session is bound to another user than the one who connects. An expired session is not, unless its
+     * client id is reserved.
+     */
     boolean belongsToOther(Command.OpenSession open, long nowMillis) {
-        return user != null
+        return isOther(user, open) && (idClaim != IdClaim.NONE || nowMillis < expiresAtMillis());
+    }
+
+    /** Returns whether an owner excludes the client that connects. */
+    static boolean isOther(@Nullable String owner, Command.OpenSession open) {
+        return owner != null
                 && open.user() != null
-                && !user.equals(open.user())
-                && !open.aliases().contains(user)
-                && nowMillis < expiresAtMillis();
+                && !owner.equals(open.user())
+                && !open.aliases().contains(owner);
     }
 
     /**
@@ -179,6 +204,7 @@ public final class SessionState implements EventSubject, LastConnections.Holder 
         return owner == null
                 && will == null
                 && !prepared
+                && idClaim == IdClaim.NONE
                 && !moving
                 && durable != null
                 && durable.subscriptionCount() == 0
@@ -239,6 +265,7 @@ public final class SessionState implements EventSubject, LastConnections.Holder 
         ticket = open.ticket() > Command.OpenSession.NO_TICKET ? open.ticket() : newEpoch;
         owner = open.owner();
         bindTo(open.user());
+        idClaim = idClaim == IdClaim.NONE ? idClaim : IdClaim.INHERITED;
         client = open.client();
         prepared = false;
         window = newWindow;

@@ -20,6 +20,7 @@ import io.covey.bucket.model.Will;
 import io.covey.bucket.model.event.ClientEvent;
 import io.covey.bucket.model.seen.ConnectionEnd;
 import io.covey.bucket.outbox.Outbox;
+import io.covey.bucket.owner.ReservedClientIds;
 import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.queue.SpillIndex;
 import io.covey.bucket.replay.ReplayedFormat;
@@ -53,6 +54,7 @@ public final class SessionTable {
     private final SupersededConnections predecessors;
     private final RetainedCursors cursors;
     private final LastConnections lastConnections;
+    private final ReservedClientIds reservedIds;
     private final SessionStore sessions;
     private final SessionSchedule schedule;
     private final AudienceMembership membership;
@@ -94,6 +96,7 @@ public final class SessionTable {
         this.predecessors = new SupersededConnections(memoryAccount);
         this.cursors = new RetainedCursors(memoryAccount);
         this.lastConnections = new LastConnections(memoryAccount);
+        this.reservedIds = new ReservedClientIds(memoryAccount);
 
         this.membership = new AudienceMembership(memoryAccount, index, sessions.audiences(), sessions);
         this.withheld = new WithheldQueues(memoryAccount, this);
@@ -126,6 +129,10 @@ public final class SessionTable {
 
     public LastConnections lastConnections() {
         return lastConnections;
+    }
+
+    public ReservedClientIds reservedIds() {
+        return reservedIds;
     }
 
     public EventRecorder events() {
@@ -172,6 +179,9 @@ public final class SessionTable {
         if (present != null && replaces && !(present.isVacant() && memoryAccount.hasFormat(FormatVersion.OWNERS))) {
             return new Result.BoundToOtherUser(); // before the takeover, which would disconnect the rightful user
         }
+        if (present == null && SessionState.isOther(reservedIds.ownerOf(clientId), open)) { // [ownership]
+            return new Result.BoundToOtherUser();
+        }
         if (present != null && present.isSinkQueue() && !open.queue().equals(QueueLimits.SINK)) {
             return new Result.BoundToOtherUser();
         }
@@ -195,7 +205,7 @@ public final class SessionTable {
         SessionState session = continued;
         if (session == null) {
             session = create(clientId, epoch, open.expirySeconds() > 0);
-            lastConnections.created(session);
+            inheritRecords(session);
             put(session);
         }
         session.connect(epoch, open, memoryAccount.limits().window(open.receiveMaximum()));
@@ -279,11 +289,20 @@ public final class SessionTable {
         // Without a ticket, the session fences no CONNECT that is waiting for an earlier connection to close.
         session.restoreConnection(epoch, Command.OpenSession.NO_TICKET, null, 0);
         session.restoreEnd(null, prepare.expirySeconds(), Message.NEVER, nowMillis);
-        session.bindTo(prepare.user());
+        // The first user who connects must not get an id that another user has reserved.
+        session.bindTo(prepare.user().isEmpty() ? reservedIds.ownerOf(prepare.clientId()) : prepare.user());
         session.setPrepared(true);
-        lastConnections.created(session);
+        inheritRecords(session);
         put(session);
         return Objects.requireNonNull(session.durable());
+    }
+
+    /** Gives a new session what an earlier session of its client id has left. */
+    private void inheritRecords(SessionState session) {
+        lastConnections.created(session);
+        if (reservedIds.remove(session.clientId())) {
+            session.setIdClaim(SessionState.IdClaim.INHERITED);
+        }
     }
 
     /** Adds the store of a client's withheld messages. No quota applies, because the messages only move. */
@@ -418,6 +437,9 @@ public final class SessionTable {
                 && !session.isMoving()
                 && !WithheldQueues.mayPrecedeStored(durable)) {
             durable.queue().requeueUnsent(close.lastSentSequence());
+        }
+        if (session.idClaim() == SessionState.IdClaim.INHERITED) { // no rule depends on the client id any longer
+            session.setIdClaim(SessionState.IdClaim.NONE);
         }
         if (close.expirySeconds() >= 0) {
             session.expireAfter(close.expirySeconds());
@@ -692,6 +714,7 @@ public final class SessionTable {
     /** Deletes an offline session of a deleted tenant. Its will could create new data, so it is not published. */
     public void deleteWithoutWill(SessionState session, long nowMillis) {
         session.discardWill();
+        session.setIdClaim(SessionState.IdClaim.NONE);
         end(session, DropReport.Cause.DELETED, nowMillis);
     }
 
@@ -720,6 +743,10 @@ public final class SessionTable {
                 session,
                 cause == DropReport.Cause.SESSION_CLOSED || cause == DropReport.Cause.SESSION_EXPIRED,
                 nowMillis);
+        String user = session.user();
+        if (user != null && session.idClaim() != SessionState.IdClaim.NONE) {
+            reservedIds.add(session.clientId(), user, nowMillis);
+        }
         session.unaccount(memoryAccount);
     }
 

@@ -71,8 +71,8 @@ public final class Subscriber implements FilterEntry {
         subscription = other;
     }
 
-    /** Returns an estimate of the bytes that a subscription to this filter takes. */
-    static long bytesOf(String filter) {
-        return SUBSCRIPTION_BYTES + 2L * filter.length();
+    /** Returns an estimate of the bytes that a subscription takes. */
+    static long bytesOf(Subscription subscription) {
+        return SUBSCRIPTION_BYTES + 2L * subscription.filter().length() + subscription.scopeBytes();
     }
 }

@@ -42,6 +42,7 @@ public final class SubscriptionIndex implements Consumer<FilterEntry> {
     private final ArrayList<SubscriptionMatch> matchPool = new ArrayList<>();
     private final TenantLedger tenants;
     private String publisher = "";
+    private String matchedTopic = "";
     private QoS published = QoS.AT_LEAST_ONCE;
     private long matchNumber;
 
@@ -50,6 +51,7 @@ public final class SubscriptionIndex implements Consumer<FilterEntry> {
 
     private int size;
     private int sharedSize;
+    private int partialSize;
     private long excessBytes;
 
     public SubscriptionIndex(TenantLedger tenants) {
@@ -72,6 +74,11 @@ public final class SubscriptionIndex implements Consumer<FilterEntry> {
      */
     public int sharedSize() {
         return sharedSize;
+    }
+
+    /** Returns whether any subscription has a partial scope. */
+    boolean hasPartialScopes() {
+        return partialSize > 0;
     }
 
     /** Adjusts the count of Shared Subscriptions by a positive or negative number. */
@@ -200,7 +207,9 @@ public final class SubscriptionIndex implements Consumer<FilterEntry> {
         for (Audience.Route route : audience.routes()) {
             Subscriber subscriber = Objects.requireNonNull(member.subscriber(route.filter()));
             trie.remove(subscriber);
-            subscriber.replace(route.subscription()); // an equal one, which all members share
+            if (!route.subscription().isPartial()) { // otherwise the member has its own subject
+                subscriber.replace(route.subscription()); // an equal one, which all members share
+            }
         }
     }
 
@@ -224,6 +233,7 @@ public final class SubscriptionIndex implements Consumer<FilterEntry> {
 
     void count(Subscription subscription, int by) {
         size += by;
+        partialSize += subscription.isPartial() ? by : 0;
         if (subscription.queuesQos0()) {
             routes.countQos0(by);
         }
@@ -233,7 +243,8 @@ public final class SubscriptionIndex implements Consumer<FilterEntry> {
     void replace(Subscriber subscriber, Subscription subscription) {
         if (subscription.qos() == subscriber.subscription().qos()
                 && subscription.queuesQos0() == subscriber.subscription().queuesQos0()
-                && subscription.separateCopy() == subscriber.subscription().separateCopy()) {
+                && subscription.separateCopy() == subscriber.subscription().separateCopy()
+                && subscription.isPartial() == subscriber.subscription().isPartial()) {
             subscriber.replace(subscription);
             return;
         }
@@ -258,6 +269,7 @@ public final class SubscriptionIndex implements Consumer<FilterEntry> {
             }
         }
         publisher = publishingClientId;
+        matchedTopic = topic;
         matchNumber++;
         matchedAtQos0 = false;
         trie.match(topic, this);
@@ -316,6 +328,9 @@ public final class SubscriptionIndex implements Consumer<FilterEntry> {
         DurableState session = subscriber.session();
         Subscription subscription = subscriber.subscription();
         if (subscription.noLocal() && session.clientId().equals(publisher)) { // [MQTT-3.8.3-3]
+            return;
+        }
+        if (subscription.excludes(matchedTopic)) {
             return;
         }
         if (session.session().owner() == null) {

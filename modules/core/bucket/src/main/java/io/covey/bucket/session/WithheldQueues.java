@@ -131,16 +131,16 @@ public final class WithheldQueues {
                 queue.bytes() + (store == null ? 0 : store.bytes()),
                 oldest < 0 || oldestStored < 0 ? Math.max(oldest, oldestStored) : Math.min(oldest, oldestStored),
                 Math.max(0, queue.messages() - queue.waiting() - held),
-                queue.droppedByLimit(),
+                queue.droppedByLimit() + (store == null ? 0 : store.droppedByLimit()),
                 queue.droppedByExpiry(),
                 stored + held);
     }
 
-    /** Returns whether a client's store is full, and a message on this topic is known to end up there. */
+    /** Returns whether a client's full store rejects a message, which it does only before format version 16. */
     public boolean isFullFor(DurableState durable, String topic, long entryBytes) {
         Withholding state = durable.queue().backlog().withholding();
         DeliveryQueue store = state != null && state.denies(topic) ? peek(durable) : null;
-        return store != null && !store.admits(entryBytes, memoryAccount.limits());
+        return store != null && !store.isExpendable() && !store.admits(entryBytes, memoryAccount.limits());
     }
 
     /** Returns whether a session is a store that an incomplete recheck has left out of order. */

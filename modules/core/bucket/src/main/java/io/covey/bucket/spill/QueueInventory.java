@@ -179,6 +179,7 @@ public final class QueueInventory {
         DurableState durable = session.durable();
         return durable != null
                 && session.kind().isEvictable()
+                && !durable.queue().isExpendable()
                 && (limits.limitsQueues() || !durable.queue().ownLimits().equals(QueueLimits.BUCKET_DEFAULTS));
     }
 

@@ -148,12 +148,12 @@ public final class SpillPlanner {
         /** A Shared Subscription without a connected member ranks after all offline sessions. */
         public static final long GROUP_OFFLINE = Long.MAX_VALUE - 1;
 
-        /** Returns the size under the name of the session, the group or the filter, which all its parts have. */
+        /** Returns the size under the name of the session, the group or the filter, which all its parts have. Withheld messages block nobody. */
         public QueueSize size(long nowMillis) {
             Activity activity = offlineSinceMillis == CONNECTED
                     ? Activity.CONNECTED
                     : Activity.ofOffline(offlineSinceMillis, nowMillis);
-            return new QueueSize(queue, activity, duplicate ? 0 : queueBytes).ofWhole();
+            return new QueueSize(queue, activity, duplicate || queue.isWithheld() ? 0 : queueBytes).ofWhole();
         }
     }
 
@@ -188,6 +188,11 @@ public final class SpillPlanner {
     /** Returns how much memory a {@code Spill} could free at most. */
     public long spillableBytes() {
         return memoryAccount.spillableBytes();
+    }
+
+    /** Returns whether any session has withheld messages. */
+    public boolean hasWithheld() {
+        return memoryAccount.withheldMessages() > 0;
     }
 
     /** Returns whether one {@code Spill} may move only a part of the queues. */

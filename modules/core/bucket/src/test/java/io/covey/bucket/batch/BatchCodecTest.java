@@ -244,6 +244,7 @@ class BatchCodecTest {
         all.addAll(List.of(SharedCommand.class.getPermittedSubclasses()));
         all.remove(Command.EventBase.class); // EventLogTest sends these through the codec
         all.remove(Command.DelayedBase.class); // DelayedStoreTest does
+        all.remove(Command.AccessBase.class); // GoldenBytesTest does
 
         all.remove(Command.SpaceBase.class);
         all.addAll(List.of(SpaceCommand.class.getPermittedSubclasses()));
@@ -257,6 +258,7 @@ class BatchCodecTest {
         results.add(Result.HistoryCounted.class); // the result of a declared group; see above
         results.add(Result.DelayedCancelled.class); // DelayedStoreTest reads it from snapshots
         results.addAll(List.of(Result.Redirected.class, Result.Settled.class)); // results of group commands; see above
+        results.addAll(List.of(Result.Owners.class, Result.RestrictedSessions.class)); // GoldenBytesTest reads these
         Set<Class<?>> answers = new HashSet<>(List.of(Result.class.getPermittedSubclasses()));
         answers.remove(Result.MaintenanceResult.class);
         answers.addAll(List.of(Result.MaintenanceResult.class.getPermittedSubclasses()));

@@ -3,6 +3,7 @@ package io.covey.bucket.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.covey.bucket.command.AccessCommand;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.CommandType;
 import io.covey.bucket.command.DeclarationCommand;
@@ -49,6 +50,9 @@ class TypeTagsTest {
         }
         if (type == Command.EventBase.class) {
             return records(EventCommand.class);
+        }
+        if (type == Command.AccessBase.class) {
+            return records(AccessCommand.class);
         }
         if (type == Command.SpaceBase.class) {
             return records(SpaceCommand.class);

@@ -35,6 +35,7 @@ import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
 import io.covey.protocol.Sender;
+import io.covey.routing.ReadScope;
 import io.covey.routing.RouteRequest;
 import io.covey.routing.Subscription;
 import java.util.List;
@@ -59,6 +60,7 @@ final class CommandSamples extends Samples<Command> {
         groups();
         maintenance();
         queries();
+        access();
     }
 
     private void sessions() {
@@ -392,5 +394,20 @@ final class CommandSamples extends Samples<Command> {
         MaintenanceCommand.Rank rank = new MaintenanceCommand.Rank(sessions, 302);
         add(new MaintenanceCommand.RankSlice(rank, true, "a", null));
         add("bound", new MaintenanceCommand.RankSlice(rank, false, "a", SESSION));
+    }
+
+    private void access() {
+        ReadScope partial = ReadScope.of(List.of(new ReadScope.Grant("a/+", List.of("a/b"))));
+        List<Subscription> scoped = List.of(
+                SUBSCRIPTIONS.getFirst().withScope(partial.withSubject("u")),
+                SUBSCRIPTIONS.getFirst().withScope(ReadScope.ALL));
+        add("scopes", new Command.Subscribe("c", 301, scoped));
+        add(new AccessCommand.WidenScopes("c", 301, scoped));
+        add(new AccessCommand.ListRestricted(301, true));
+        add(new AccessCommand.ReserveClientId("c", "u"));
+        add(new AccessCommand.FindReservation("c"));
+        add(new AccessCommand.FindGroupOwner(GROUP));
+        add(new AccessCommand.BindGroup(GROUP, "u"));
+        add(new AccessCommand.SettleEndedGroups(301, List.of(GROUP), List.of("$share/h/a")));
     }
 }

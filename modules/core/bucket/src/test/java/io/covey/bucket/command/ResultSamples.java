@@ -57,6 +57,10 @@ final class ResultSamples extends Samples<Result> {
         outbox();
         maintenance();
         rankings();
+        add(new Result.Owners(true, List.of("u", "$role/r")));
+        Result.WithheldState state = new Result.WithheldState(true, false, List.of("t"), true, 303);
+        add(new Result.RestrictedSessions(
+                List.of(new Result.RestrictedSessions.Session("c", 301, "u", SUBSCRIPTIONS, 302, state)), 304));
     }
 
     private void sessions() {
@@ -190,6 +194,7 @@ final class ResultSamples extends Samples<Result> {
                 new OutboxEffect.OfferToConnection(GROUP, "c", 303, SHARD, message),
                 new OutboxEffect.ReturnToGroup(GROUP, "c", 303, List.of(message), true),
                 new OutboxEffect.CheckPublishers(List.of(new Command.AdvanceWatermark("c:p", 303, 304))),
+                new OutboxEffect.CheckDeadLetters(303, List.of(GROUP)),
                 new OutboxEffect.PublishEvents(305, List.of(event)),
                 new OutboxEffect.PublishDelayed(303, new DelayedMessage("c", "u", "peer", message)),
                 new OutboxEffect.UpdateGroup(new GroupUpdate.Delete(QUEUE)),

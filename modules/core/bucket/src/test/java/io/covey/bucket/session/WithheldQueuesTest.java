@@ -10,6 +10,7 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionFilter;
 import io.covey.bucket.command.SessionSelection;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.QuotaReason;
@@ -195,7 +196,21 @@ class WithheldQueuesTest {
     }
 
     @Test
-    void aFullStoreRejectsOnlyItsOwnTopicsAlsoWhileItsClientIsOffline() {
+    void aFullStoreDropsItsOldestMessagesAndRejectsNothing() {
+        bucket.active = BucketLimits.DEFAULT.withQueues(3, 1 << 20, QueueOverflow.REFUSE);
+        withholdThree("c");
+
+        assertThat(bucket.publish("secret/c", "4").refused()).isNull();
+        withhold("c", 5, false, 4);
+
+        assertThat(bucket.describe("c").queue().droppedByLimit()).isEqualTo(1);
+        assertThat(TestBucket.texts(withhold("c", 5, true).dispatched().entries()))
+                .containsExactly("2", "3", "4");
+    }
+
+    @Test
+    void beforeFormat16AFullStoreRejectsOnlyItsOwnTopicsAlsoWhileItsClientIsOffline() {
+        bucket.format = FormatVersion.READ_SCOPES - 1;
         bucket.active = BucketLimits.DEFAULT
                 .withQueues(3, 1 << 20, QueueOverflow.REFUSE)
                 .withAudienceMin(1);

@@ -80,13 +80,25 @@ final class DeliveryChecks {
         if (message.retain() && !dup && effects.isDuplicateRetained(message)) {
             return DeliveryOutcome.RETAINED_COPY;
         }
-        if (permissions != Permissions.ALL && !allowed && isDenied(delivery, lent)) {
-            return drop(Cause.NOT_AUTHORIZED, 0, delivery.message());
+        if (!allowed && dropIfDenied(delivery, lent)) {
+            return Cause.NOT_AUTHORIZED.reason();
         }
         if (!output.fits(delivery, 0)) { // [MQTT-3.1.2-24] [MQTT-3.1.2-25]
             return drop(Cause.TOO_LARGE, parameters.maximumPacketBytes(), delivery.message());
         }
         return null;
+    }
+
+    /**
+     * Reports a message as dropped if the ACL denies it, and returns whether it does. Call it also before a message waits
+     * in the connection, so that a later grant does not deliver it.
+     */
+    boolean dropIfDenied(Delivery delivery, @Nullable LentDeliveries lent) {
+        boolean denied = permissions != Permissions.ALL && isDenied(delivery, lent);
+        if (denied) {
+            drop(Cause.NOT_AUTHORIZED, 0, delivery.message());
+        }
+        return denied;
     }
 
     /** Returns whether a message may go to this member of a group. Reports nothing, since another may take it. */

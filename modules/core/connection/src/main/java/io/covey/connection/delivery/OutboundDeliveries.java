@@ -293,8 +293,10 @@ public final class OutboundDeliveries {
                     "QoS 1 and 2 messages for a persistent session must come from its queue");
         } else if (canSendNow()) {
             sendNumbered(delivery, nowMillis);
-        } else {
+        } else if (!checks.dropIfDenied(delivery, lent)) {
             waitingMessages().offer(delivery);
+        } else if (delivery.message().isTracked()) {
+            effects.reportOutcome(TrackedMessage.of(delivery.message()), DropReport.Cause.NOT_AUTHORIZED.reason());
         }
     }
 
@@ -357,6 +359,9 @@ public final class OutboundDeliveries {
                 && (withheld == null || waiting() == 0 || !hasWindowSpace())
                 && (sequencer == null || !sequencer.isBehind())) {
             sendAtMostOnce(delivery, nowMillis);
+            return;
+        }
+        if (checks.dropIfDenied(delivery, lent)) {
             return;
         }
         SlowConsumerBuffer buffer = unread == null ? new SlowConsumerBuffer(effects, settings) : unread;

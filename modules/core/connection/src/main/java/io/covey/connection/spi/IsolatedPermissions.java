@@ -3,6 +3,7 @@ package io.covey.connection.spi;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.TopicFilters;
+import io.covey.routing.ReadScope;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -140,6 +141,18 @@ public final class IsolatedPermissions implements Permissions {
     @Override
     public long fingerprint() {
         return acl.fingerprint();
+    }
+
+    @Override
+    public ReadScope readScope(String filter) {
+        String local = Namespace.local(filter);
+        // A backend's $tenants$/+/# matches local topics that start with $, which the local filter does not.
+        return Namespace.isSystem(filter) && !local.startsWith("$") ? ReadScope.ALL : acl.readScope(local);
+    }
+
+    @Override
+    public boolean dependsOnClientId() {
+        return acl.dependsOnClientId();
     }
 
     @Override

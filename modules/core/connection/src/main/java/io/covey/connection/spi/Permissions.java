@@ -2,6 +2,7 @@ package io.covey.connection.spi;
 
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.Namespace;
+import io.covey.routing.ReadScope;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +61,20 @@ public interface Permissions {
      */
     default long fingerprint() {
         return 1;
+    }
+
+    /**
+     * Returns the topics of a filter that {@link #mayReceive} allows now. The result may include more, but never less.
+     *
+     * @param filter a valid Topic Filter in its scoped form, of a subscription that is not shared
+     */
+    default ReadScope readScope(String filter) {
+        return ReadScope.ALL;
+    }
+
+    /** Returns whether a rule depends on the client id, so that another user must not take the id. */
+    default boolean dependsOnClientId() {
+        return false;
     }
 
     /** Logs that a message on this topic is withheld from the client. */

@@ -87,7 +87,7 @@ public final class Namespace {
     }
 
     /** Returns whether a scoped topic or filter is below the root of the topics that start with $. */
-    static boolean isSystem(String name) {
+    public static boolean isSystem(String name) {
         return name.startsWith(SYSTEM_ROOT);
     }
 

@@ -1,6 +1,9 @@
 package io.covey.protocol.topic;
 
 import io.covey.protocol.Utf8;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Validates and matches Topic Names, Topic Filters [MQTT 5.0, 4.7] and Shared Subscription filters [MQTT 5.0, 4.8.2].
@@ -177,6 +180,30 @@ public final class TopicFilters {
             }
         }
         return true;
+    }
+
+    /** Returns the filter for the topics that match both filters, or null if there are none. */
+    public static @Nullable String intersection(String one, String other) {
+        if (!overlap(one, other)) {
+            return null;
+        }
+        List<String> first = List.of(one.split("/", -1));
+        List<String> second = List.of(other.split("/", -1));
+        List<String> common = new ArrayList<>();
+        for (int i = 0; i < Math.min(first.size(), second.size()); i++) {
+            if (first.get(i).equals("#") || second.get(i).equals("#")) {
+                List<String> narrower = first.get(i).equals("#") ? second : first;
+                common.addAll(narrower.subList(i, narrower.size()));
+                break;
+            }
+            common.add(first.get(i).equals("+") ? second.get(i) : first.get(i));
+        }
+        return String.join("/", common);
+    }
+
+    /** Returns whether the first filter matches every topic that the second one matches. */
+    public static boolean covers(String wider, String narrower) {
+        return narrower.equals(intersection(wider, narrower));
     }
 
     /** Returns whether the first level of a filter is a wildcard that does not match the other first level. */

@@ -85,7 +85,12 @@ public final class MigrationApi {
             @Range(min = 1, max = 65_535)
             @OmitIfNull
             @Nullable
-            List<Integer> unreleasedPacketIds) {}
+            List<Integer> unreleasedPacketIds,
+
+            @Doc("true accepts a session without a user, which the first user who connects then gets")
+            @OmitIfNull
+            @Nullable
+            Boolean firstUser) {}
 
     /** An element of {@link MigratedSession#subscriptions}. */
     public record MigratedSubscription(

@@ -1,6 +1,7 @@
 package io.covey.cli.mosquittodb;
 
 import io.covey.bucket.command.SessionSelection;
+import io.covey.cli.mosquittodb.ItemConverter.Owners;
 import io.covey.cli.operator.OperatorCommand;
 import io.covey.cli.rest.ManagementAddress;
 import io.covey.cli.rest.ManagementClient;
@@ -54,6 +55,11 @@ public final class DatabaseImport {
                     "for a mosquitto.db: give each session to the next user who connects, instead of its last user")
     boolean noOwner;
 
+    @Option(
+            names = "--first-user",
+            description = "for a mosquitto.db: give each session without a user to the first user who connects")
+    boolean firstUser;
+
     @Mixin
     ManagementAddress node = new ManagementAddress();
 
@@ -74,7 +80,7 @@ public final class DatabaseImport {
 
     /** Returns whether the command line has an option that applies only to a mosquitto.db. */
     public boolean hasOptions() {
-        return dryRun || partial || noOwner || !excluded.isEmpty() || node.hasExplicitOptions();
+        return dryRun || partial || noOwner || firstUser || !excluded.isEmpty() || node.hasExplicitOptions();
     }
 
     /** Imports a file, and returns the exit status. */
@@ -120,7 +126,7 @@ public final class DatabaseImport {
         new ItemConverter(
                         database,
                         id -> patterns.stream().anyMatch(each -> each.matchesClientId(id)),
-                        !noOwner,
+                        noOwner ? Owners.FIRST_USER : firstUser ? Owners.LAST_OR_FIRST_USER : Owners.LAST_USER,
                         Instant.now().getEpochSecond(),
                         pass)
                 .convert();

@@ -45,21 +45,29 @@ final class ItemConverter {
 
     private final MosquittoDatabase database;
     private final Predicate<String> excluded;
-    private final boolean withOwners;
+    private final Owners owners;
     private final long nowEpochSeconds;
     private final Target target;
     private long number;
+
+    /** Who gets the sessions. */
+    enum Owners {
+        LAST_USER,
+        /** A session without a user goes to the first one who connects. */
+        LAST_OR_FIRST_USER,
+        FIRST_USER
+    }
 
     /** @param excluded selects the client ids to leave out */
     ItemConverter(
             MosquittoDatabase database,
             Predicate<String> excluded,
-            boolean withOwners,
+            Owners owners,
             long nowEpochSeconds,
             Target target) {
         this.database = database;
         this.excluded = excluded;
-        this.withOwners = withOwners;
+        this.owners = owners;
         this.nowEpochSeconds = nowEpochSeconds;
         this.target = target;
     }
@@ -197,11 +205,12 @@ final class ItemConverter {
         String user = session.client().user();
         return new MigratedSession(
                 remainingSeconds(session.client()),
-                withOwners && !user.isEmpty() ? user : null,
+                owners != Owners.FIRST_USER && !user.isEmpty() ? user : null,
                 subscriptions,
                 resumed.isEmpty() ? null : resumed.getFirst().packetId(),
                 resumed.isEmpty() ? null : resumed.getLast().packetId(),
-                unreleased.isEmpty() ? null : unreleased);
+                unreleased.isEmpty() ? null : unreleased,
+                owners == Owners.LAST_USER ? null : true);
     }
 
     private void addPart(

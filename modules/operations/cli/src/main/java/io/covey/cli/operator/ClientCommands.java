@@ -256,12 +256,23 @@ public final class ClientCommands {
         }
 
         private int showWithoutSession() throws InterruptedException {
-            ApiResponse<ClientSummary> last = client().find(ClientsApi.LAST_CONNECTION, new ClientPath(clientId))
-                    .orElseThrow(() -> RequestErrors.noSession(clientId));
-            if (json()) {
+            ClientPath path = new ClientPath(clientId);
+            ApiResponse<ClientSummary> last =
+                    client().find(ClientsApi.LAST_CONNECTION, path).orElse(null);
+            ApiResponse<ClientsApi.ClientOwner> reserved =
+                    client().find(ClientsApi.OWNER, path).orElse(null);
+            String boundTo = reserved == null ? null : reserved.value().boundTo();
+            if (last != null && json()) {
                 System.out.println(last.text());
+            } else if (last != null) {
+                showConnection(last.value(), boundTo);
+            } else if (reserved == null) {
+                throw RequestErrors.noSession(clientId);
+            } else if (json()) {
+                System.out.println(reserved.text());
             } else {
-                showConnection(last.value(), null);
+                printField("state", "offline, no session");
+                printField("owner", reserved.value().boundTo());
             }
             return 0;
         }

@@ -10,6 +10,7 @@ import io.covey.api.GroupsApi.DeclaredGroupView;
 import io.covey.api.GroupsApi.GroupDeclared;
 import io.covey.api.GroupsApi.GroupDeleted;
 import io.covey.api.GroupsApi.GroupDeletion;
+import io.covey.api.GroupsApi.GroupOwner;
 import io.covey.api.GroupsApi.GroupPath;
 import io.covey.api.binding.ApiJson;
 import io.covey.cli.groups.RewindOptions;
@@ -17,6 +18,7 @@ import io.covey.cli.rest.ApiResponse;
 import io.covey.cli.rest.ConfirmOptions.Outcome;
 import io.covey.cli.terminal.Table;
 import io.covey.config.ConfigurationException;
+import io.covey.protocol.topic.TopicFilters;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,7 +35,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Lists, declares, rewinds or deletes the groups that collect messages without members, or handles their dead letters.",
             "Example: covey groups declare jobs --filter 'jobs/#' --ack-timeout 30s --max-deliveries 5",
-            "Example: covey groups jobs --rewind 1h --dry-run"
+            "Example: covey groups jobs --rewind 1h --dry-run",
+            "Example: covey groups '$$share/billing/orders/#' --owner billing"
         })
 public final class GroupsCommand extends AdminCommand {
 
@@ -45,12 +48,20 @@ public final class GroupsCommand extends AdminCommand {
     @Nullable
     String first;
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "NAME", description = "the group")
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "NAME",
+            description = "the group; for its owner, also $$share/NAME/FILTER")
     @Nullable
     String second;
 
     @Option(names = "--force", description = "confirm the deletion of the group's messages, dead letters and history")
     boolean force;
+
+    @Option(names = "--owner", paramLabel = "USER", description = "give the group and its messages to this user")
+    @Nullable
+    String owner;
 
     @Mixin
     DeadLettersCommand.Options deadLetters = new DeadLettersCommand.Options();
@@ -188,11 +199,12 @@ public final class GroupsCommand extends AdminCommand {
         int rewindActions = rewind.countActions();
         String rewoundFilter = rewind.rewinds() ? settings.remove("filter") : null;
         if (!List.of("", "declare", "delete").contains(action)
-                || letterActions + rewindActions > (action.isEmpty() && name != null ? 1 : 0)
+                || letterActions + rewindActions + (owner == null ? 0 : 1) > (action.isEmpty() && name != null ? 1 : 0)
                 || (!settings.isEmpty() && !action.equals("declare"))
                 || (force && !action.equals("delete"))) {
-            throw new ConfigurationException("expected `declare NAME` with settings, `delete NAME [--force]`, or a"
-                    + " NAME with at most one of --rewind, --cancel-rewind, --dead-letters, --replay and --purge");
+            throw new ConfigurationException(
+                    "expected `declare NAME` with settings, `delete NAME [--force]`, or a"
+                            + " NAME with at most one of --owner, --rewind, --cancel-rewind, --dead-letters, --replay and --purge");
         }
         if (name == null) {
             return list(client().send(GroupsApi.LIST));
@@ -200,11 +212,28 @@ public final class GroupsCommand extends AdminCommand {
         if (rewindActions > 0) {
             return rewind.run(client(), deadLetters.confirm, name, rewoundFilter, json());
         }
+        if (owner != null) {
+            return showOwner(
+                    client().send(GroupsApi.BIND, new GroupsApi.OwnerChange(name, new GroupsApi.NewOwner(owner))));
+        }
+        if (action.isEmpty() && letterActions == 0 && TopicFilters.isShared(TopicFilters.canonical(name))) {
+            return showOwner(client().send(GroupsApi.OWNER, new GroupsApi.OwnerPath(name)));
+        }
         return switch (action) {
             case "declare" -> declare(name);
             case "delete" -> delete(name);
             default -> letterActions == 0 ? show(name) : deadLetters.run(this, DeadLettersApi.OF_GROUPS, name);
         };
+    }
+
+    private int showOwner(ApiResponse<GroupOwner> response) {
+        print(
+                response,
+                new Table<>(List.of(response.value()))
+                        .column("SUBSCRIPTION", GroupOwner::subscription)
+                        .column("OWNER", group -> group.user() == null ? "(" + group.kind() + ")" : group.user())
+                        .column("ROLES", group -> String.join(", ", group.roles())));
+        return 0;
     }
 
     private int list(ApiResponse<DeclaredGroupList> response) {

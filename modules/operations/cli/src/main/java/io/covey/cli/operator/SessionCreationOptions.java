@@ -59,6 +59,11 @@ final class SessionCreationOptions {
     @Nullable
     String user;
 
+    @Option(
+            names = "--first-user",
+            description = "give a new session without a user to the first user who connects with its client id")
+    boolean firstUser;
+
     @Option(names = "--tenant", description = "the tenant of the new sessions")
     @Nullable
     String tenant;
@@ -76,10 +81,10 @@ final class SessionCreationOptions {
         }
         boolean requested = create || file != null;
         if (!requested
-                && Stream.of("--subscribe", "--qos", "--expiry", "--user", "--tenant")
+                && Stream.of("--subscribe", "--qos", "--expiry", "--user", "--first-user", "--tenant")
                         .anyMatch(node::hasOption)) {
             throw new ConfigurationException(
-                    "--subscribe, --qos, --expiry, --user and --tenant require --create or --import");
+                    "--subscribe, --qos, --expiry, --user, --first-user and --tenant require --create or --import");
         }
         if (requested
                 && Stream.of("--delete", "--offline", "--order", "--max", "--confirm", "--with-new-messages")
@@ -119,7 +124,12 @@ final class SessionCreationOptions {
             }
         }
         return new SessionTemplate(
-                filters, qos, expiry == null ? null : TimeArgument.seconds("--expiry", expiry), user, tenant);
+                filters,
+                qos,
+                expiry == null ? null : TimeArgument.seconds("--expiry", expiry),
+                user,
+                tenant,
+                firstUser ? true : null);
     }
 
     private int importFile(ManagementAddress node, Path path, boolean json) throws InterruptedException {

@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Lists, creates or deletes the sessions of a running cluster.",
             "Example: covey sessions 'sensor-*' --offline 30d --delete",
-            "Example: covey sessions --import devices.txt --subscribe 'cmd/$${clientid}/#' --expiry 90d"
+            "Example: covey sessions --import devices.txt --user '$${clientid}' --subscribe 'cmd/$${clientid}/#' --expiry 90d"
         })
 public final class SessionsCommand implements Callable<Integer> {
     private static final int INCOMPLETE = 1;

@@ -7,8 +7,12 @@ import io.covey.api.ConfigurationApi.AffectedClient;
 import io.covey.api.ConfigurationApi.ChangeEffect;
 import io.covey.api.ConfigurationApi.PreviewRequest;
 import io.covey.api.ConfigurationApi.ProposedChange;
+import io.covey.api.ConfigurationApi.Release;
+import io.covey.api.SessionsApi;
 import io.covey.api.binding.ApiJson;
+import io.covey.api.confirm.Confirmation;
 import io.covey.api.confirm.Effect;
+import io.covey.bucket.model.SessionKind;
 import io.covey.config.ConfigurationException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -37,6 +41,11 @@ public final class ChangePreview {
             description = "on a terminal, do not ask before clients are disconnected or denied, or messages dropped")
     boolean yes;
 
+    @Option(
+            names = "--discard-withheld",
+            description = "first delete the withheld messages of the sessions to which the change would deliver some")
+    boolean discardWithheld;
+
     /** Makes a change, and returns the exit status. */
     public interface Change {
         int make() throws InterruptedException;
@@ -46,6 +55,9 @@ public final class ChangePreview {
     public void requireUnused(String expected) {
         if (dryRun || yes) {
             throw new ConfigurationException("--dry-run and --yes require " + expected);
+        }
+        if (discardWithheld) {
+            throw new ConfigurationException("--discard-withheld requires " + expected);
         }
     }
 
@@ -73,13 +85,14 @@ public final class ChangePreview {
     public int run(
             ManagementClient client, boolean json, ProposedChange proposed, List<String> notEvaluated, Change change)
             throws InterruptedException {
+        boolean isNeeded = isAwaited() || discardWithheld;
+        PreviewRequest request =
+                new PreviewRequest(isNeeded ? ConfigurationApi.PREVIEW_SECONDS_MAX : SCRIPT_SECONDS, proposed);
         ApiResponse<ChangeEffect> response;
         try {
-            response = client.send(
-                    ConfigurationApi.PREVIEW,
-                    new PreviewRequest(isAwaited() ? ConfigurationApi.PREVIEW_SECONDS_MAX : SCRIPT_SECONDS, proposed));
+            response = client.send(ConfigurationApi.PREVIEW, request);
         } catch (ConfigurationException failed) {
-            if (isAwaited()) {
+            if (isNeeded) {
                 throw failed;
             }
             // A script continues whatever the preview says, also on a node that a rolling upgrade has not reached yet.
@@ -101,11 +114,44 @@ public final class ChangePreview {
             return reportDryRun(json, response);
         }
         describe(effect).forEach(line -> System.err.println("covey: " + line));
+        Change whole = discardWithheld && effect.failed().isEmpty()
+                ? () -> discardAndMake(client, request, effect, change)
+                : change;
         if (!isAwaited() || !needsConfirmation(effect)) {
-            return change.make(); // reports its errors and warnings itself
+            return whole.make(); // reports its errors and warnings itself
         }
         printProblems(effect);
-        return ask(change);
+        return ask(whole);
+    }
+
+    /** A preview lists a limited number of sessions, so it is repeated until it has listed all. */
+    private static int discardAndMake(
+            ManagementClient client, PreviewRequest request, ChangeEffect first, Change change)
+            throws InterruptedException {
+        for (ChangeEffect effect = first;
+                ;
+                effect = client.send(ConfigurationApi.PREVIEW, request).value()) {
+            Release release = effect.release();
+            if (release == null && effect.timedOut()) {
+                throw new ConfigurationException(
+                        "--discard-withheld: not all sessions could be examined, so the change was not made; retry");
+            }
+            List<String> clientIds = release == null ? List.of() : release.clientIds();
+            for (String clientId : clientIds) {
+                var deletion =
+                        new SessionsApi.SessionDeletion(SessionKind.withheldFrom(clientId), Confirmation.NONE, false);
+                if (client.send(SessionsApi.DELETE, deletion).value().partitionsMissing() > 0) {
+                    throw new ConfigurationException("--discard-withheld: the partition of " + printable(clientId)
+                            + " did not respond, so the change was not made; retry");
+                }
+            }
+            if (!clientIds.isEmpty()) {
+                System.err.println("covey: discarded the withheld messages of " + count(clientIds.size(), "session"));
+            }
+            if (release == null || (release.sessions() == clientIds.size() && !effect.timedOut())) {
+                return change.make();
+            }
+        }
     }
 
     /**
@@ -141,6 +187,7 @@ public final class ChangePreview {
     static boolean needsConfirmation(ChangeEffect effect) {
         return !effect.examples().isEmpty()
                 || effect.droppedMessages() > 0
+                || effect.release() != null
                 || !effect.complete()
                 || !effect.notEvaluated().isEmpty()
                 || !effect.failed().isEmpty()
@@ -211,6 +258,13 @@ public final class ChangePreview {
         effect.examples().stream()
                 .limit(EXAMPLES_MAX)
                 .forEach(each -> lines.add(printable("  " + each.clientId() + ": " + describe(each))));
+        Release release = effect.release();
+        if (release != null) {
+            lines.add("up to " + count(release.messages(), "withheld message") + " of "
+                    + count(release.sessions(), "session") + ", such as "
+                    + printable(release.clientIds().getFirst())
+                    + ", would be delivered unless --discard-withheld is given");
+        }
         if (effect.timedOut()) {
             lines.add("not all clients could be examined in time, so more may be affected");
         }

@@ -105,12 +105,20 @@ final class ActionRoutes {
                             .run(""))
                     .onComplete(reply::send, removal::fail);
         };
+        Runnable withoutSession = () -> run.accept(new Target(clientId, 0, -1, 0, false), List.of());
+        boolean changesOwner = action.kind() == ClientAction.Kind.BIND || action.kind() == ClientAction.Kind.UNBIND;
         details.ask(
-                reply, clientId, report -> run.accept(target(report.session(), action), groupsOf(report)), reason -> {
+                reply,
+                clientId,
+                report -> run.accept(target(report.session(), action), groupsOf(report)),
+                changesOwner
+                        ? () -> details.findReservation(reply, clientId, owner -> withoutSession.run())
+                        : () -> ClientDetails.respondUnknown(reply),
+                reason -> {
                     if (action.takesMessages() && (removal.isDryRun() || removal.isConfirmed())) {
                         reply.error(RunningBroker.UNAVAILABLE, reason);
                     } else { // the client may be connected, although its partition is unavailable
-                        run.accept(new Target(clientId, 0, -1, 0, false), List.of());
+                        withoutSession.run();
                     }
                 });
     }

@@ -11,6 +11,7 @@ import io.covey.broker.Node;
 import io.covey.broker.link.LiveConnection;
 import io.covey.broker.operator.SessionCallback;
 import io.covey.broker.operator.SessionReport;
+import io.covey.bucket.command.AccessCommand;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.FormatVersion;
@@ -89,8 +90,52 @@ final class ClientDetails {
                         reply::fail);
     }
 
+    /** Responds with the owner of a reserved client id. */
+    void showOwner(ClientPath path, Reply<ClientsApi.ClientOwner> reply) {
+        findReservation(
+                reply,
+                path.clientId(),
+                owner -> reply.send(new ClientsApi.ClientOwner(path.clientId(), redactUserName.apply(owner))));
+    }
+
+    /** Looks up the owner of a client id without a session, and responds with 404 if there is none. */
+    void findReservation(Reply<?> reply, String clientId, Consumer<String> found) {
+        Node node = broker.requireServing();
+        if (node.state().members().formatVersion() < FormatVersion.RESERVED_CLIENT_IDS) {
+            respondUnknown(reply);
+            return;
+        }
+        Context own = reply.context().vertx().getOrCreateContext();
+        node.command(
+                clientId,
+                new AccessCommand.FindReservation(clientId),
+                result -> own.runOnContext(back -> {
+                    if (result instanceof Result.Owners owners && owners.found()) {
+                        found.accept(owners.names().getFirst());
+                    } else if (result == null) {
+                        reply.error(UNAVAILABLE, "the client's partition is not responding");
+                    } else {
+                        respondUnknown(reply);
+                    }
+                }));
+    }
+
+    static void respondUnknown(Reply<?> reply) {
+        reply.error(NOT_FOUND, "no session for this client id; see /api/v1/explain?client= for its history");
+    }
+
     /** Looks up the client's session, and responds with 404 if there is none. */
     void ask(Reply<?> reply, String clientId, Consumer<SessionReport> found, Consumer<String> unavailable) {
+        ask(reply, clientId, found, () -> respondUnknown(reply), unavailable);
+    }
+
+    /** Looks up the client's session. */
+    void ask(
+            Reply<?> reply,
+            String clientId,
+            Consumer<SessionReport> found,
+            Runnable unknown,
+            Consumer<String> unavailable) {
         Context own = reply.context().vertx().getOrCreateContext();
         broker.requireServing().describe(clientId, new SessionCallback() {
             @Override
@@ -100,8 +145,7 @@ final class ClientDetails {
 
             @Override
             public void unknown() {
-                own.runOnContext(back -> reply.error(
-                        NOT_FOUND, "no session for this client id; see /api/v1/explain?client= for its history"));
+                own.runOnContext(back -> unknown.run());
             }
 
             @Override

@@ -21,6 +21,7 @@ import io.vertx.ext.web.Router;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -56,7 +57,8 @@ public final class ClientRoutes implements Routes {
             ClientHistories histories,
             Health health,
             PayloadViews payloads,
-            UnaryOperator<String> redactUserName) {
+            UnaryOperator<String> redactUserName,
+            BooleanSupplier bindsSessions) {
         ClientEndpointLookup endpoints = new ClientEndpointLookup(vertx, broker, clusterRpc, own, health);
         this.broker = broker;
         this.pages = new ClientPages(vertx, broker, endpoints, health, redactUserName);
@@ -64,7 +66,7 @@ public final class ClientRoutes implements Routes {
         this.sorted = new SortedClients(rankings, pages);
         this.one = new ClientDetails(broker, endpoints, histories, health, payloads, redactUserName);
         this.counts = new MessageCountLookup(vertx, broker, clusterRpc);
-        this.preparation = new PreparationRoutes(vertx, broker);
+        this.preparation = new PreparationRoutes(vertx, broker, bindsSessions);
         ClientActions executor = new ClientActions(vertx, broker, clusterRpc);
         this.actions = new ActionRoutes(broker, executor, pages, one, rankings, health);
         this.deletions = new SessionDeletions(broker, executor, rankings, health);
@@ -77,6 +79,7 @@ public final class ClientRoutes implements Routes {
                 .on(ClientsApi.ACT_ON_ALL, actions::actOnAll)
                 .on(ClientsApi.SHOW, one::show)
                 .on(ClientsApi.LAST_CONNECTION, one::showLastConnection)
+                .on(ClientsApi.OWNER, one::showOwner)
                 .on(ClientsApi.QUEUE, one::showQueue)
                 .on(ClientsApi.COUNTERS, counts::show)
                 .on(ClientsApi.ACT, actions::actOnOne)

@@ -30,6 +30,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 
 /** The routes that create sessions before their clients' first connections. Confined to the management event loop. */
 final class PreparationRoutes implements Routes {
@@ -37,18 +38,21 @@ final class PreparationRoutes implements Routes {
     static final int LISTED_MAX = 1_000;
 
     private static final int LISTED_ID_CHARS_MAX = 256;
-    private static final SessionTemplate NO_DEFAULTS = new SessionTemplate(null, null, null, null, null);
+    private static final SessionTemplate NO_DEFAULTS = new SessionTemplate(null, null, null, null, null, null);
     private static final long KEEP_ALIVE_MILLIS = 2_000;
     private static final int BAD_REQUEST = 400;
     private static final int CONFLICT = 409;
 
     private final Vertx vertx;
     private final RunningBroker broker;
+    private final BooleanSupplier bindsSessions;
 
     /** A node runs one import at a time, because each holds its whole file in memory. */
     private boolean importing;
 
-    PreparationRoutes(Vertx vertx, RunningBroker broker) {
+    /** @param bindsSessions returns whether clients prove a user name, to which their sessions then belong */
+    PreparationRoutes(Vertx vertx, RunningBroker broker, BooleanSupplier bindsSessions) {
+        this.bindsSessions = bindsSessions;
         this.vertx = vertx;
         this.broker = broker;
     }
@@ -59,7 +63,8 @@ final class PreparationRoutes implements Routes {
     }
 
     private void create(SessionCreation request, Reply<SessionCreated> reply) {
-        PreparedSession session = SessionFile.session(request.clientId(), request.session());
+        PreparedSession session =
+                SessionFile.session(request.clientId(), request.session(), bindsSessions.getAsBoolean());
         AuditLog.setWhat(reply.context(), "creates the session of " + session.clientId());
         prepare(broker.requireServing(), List.of(session), false).onSuccess(outcomes -> {
             PreparationOutcome outcome = outcomes.get(0);
@@ -88,7 +93,8 @@ final class PreparationRoutes implements Routes {
             throw new ApiException(CONFLICT, "this node is importing another file of sessions; retry later");
         }
         importing = true;
-        vertx.executeBlocking(() -> SessionFile.parse(request.body().file(), defaults), false)
+        vertx.executeBlocking(
+                        () -> SessionFile.parse(request.body().file(), defaults, bindsSessions.getAsBoolean()), false)
                 .compose(file -> run(node, file, request.dryRun(), reply))
                 .andThen(finished -> importing = false)
                 .onSuccess(result -> {

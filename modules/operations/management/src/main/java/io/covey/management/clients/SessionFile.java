@@ -50,6 +50,7 @@ final class SessionFile {
     final Set<String> warnings = new LinkedHashSet<>();
 
     private final SessionTemplate defaults;
+    private final boolean needsUser;
 
     /**
      * A line with a client id.
@@ -82,12 +83,13 @@ final class SessionFile {
         }
     }
 
-    private SessionFile(SessionTemplate defaults) {
+    private SessionFile(SessionTemplate defaults, boolean needsUser) {
+        this.needsUser = needsUser;
         this.defaults = defaults;
     }
 
     /** Parses a file, which may take a second. Throws {@link ApiException} if it is unusable as a whole. */
-    static SessionFile parse(String text, SessionTemplate defaults) {
+    static SessionFile parse(String text, SessionTemplate defaults, boolean needsUser) {
         if (text.chars()
                         .filter(c -> c == '\n' || c == '\r' || SEPARATORS.indexOf(c) >= 0)
                         .count()
@@ -101,7 +103,7 @@ final class SessionFile {
         if (start.startsWith("[") || start.startsWith("{\"")) {
             throw new ApiException("the file looks like JSON; expected one client id per line, or CSV");
         }
-        SessionFile file = new SessionFile(defaults);
+        SessionFile file = new SessionFile(defaults, needsUser);
         try {
             file.read(ImportText.lines(text));
         } catch (ConfigurationException malformed) {
@@ -114,8 +116,19 @@ final class SessionFile {
         return file;
     }
 
-    /** Returns the request for one client, without checking it. */
-    static PreparedSession session(String clientId, SessionTemplate template) {
+    /**
+     * Returns the request for one client, without checking more than its user.
+     *
+     * @param needsUser whether a session without a user must be requested explicitly [ownership]
+     */
+    static PreparedSession session(String clientId, SessionTemplate template, boolean needsUser) {
+        if (needsUser
+                && Objects.requireNonNullElse(template.user(), "").isEmpty()
+                && !Boolean.TRUE.equals(template.firstUser())) {
+            throw new ApiException(
+                    "the session has no user, so any user could take its messages; name one, such as with"
+                            + " --user '${clientid}', or accept that with --first-user (firstUser)");
+        }
         return new PreparedSession(
                 TenantParameter.clientId(TenantParameter.namespace(template.tenant()), clientId),
                 Objects.requireNonNullElse(template.subscriptions(), List.of()),
@@ -260,7 +273,7 @@ final class SessionFile {
                 throw new ApiException(
                         "a spreadsheet has rounded the client id; format its column as text, and enter it again");
             }
-            return new Line(number, clientId, session(clientId, template(cells)), "");
+            return new Line(number, clientId, session(clientId, template(cells), needsUser), "");
         } catch (ApiException invalid) {
             return new Line(number, clientId, null, invalid.why());
         }
@@ -274,7 +287,8 @@ final class SessionFile {
                 qos(cells.getOrDefault(Column.QOS, "")),
                 expirySeconds(cells.getOrDefault(Column.EXPIRY, "")),
                 user.isEmpty() ? defaults.user() : user,
-                tenant.isEmpty() ? defaults.tenant() : tenant);
+                tenant.isEmpty() ? defaults.tenant() : tenant,
+                defaults.firstUser());
     }
 
     private List<String> filters(String cell) {

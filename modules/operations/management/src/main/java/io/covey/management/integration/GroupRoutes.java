@@ -41,6 +41,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,7 @@ public final class GroupRoutes implements Routes {
     final GroupDirectory groups;
     private final GroupDeletions deletions;
     private final RewindRoutes rewinds;
+    private final GroupOwners owners;
     private final @Nullable OverrideRoutes settings;
 
     /**
@@ -67,12 +69,14 @@ public final class GroupRoutes implements Routes {
             ClusterRpc clusterRpc,
             Supplier<Configuration> configuration,
             Supplier<Map<String, GroupDeclaration>> configured,
-            @Nullable OverrideRoutes settings) {
+            @Nullable OverrideRoutes settings,
+            UnaryOperator<String> redactUserName) {
         this.broker = broker;
         this.configuration = configuration;
         this.settings = settings;
         this.groups = new GroupDirectory(vertx, broker, configured);
         this.rewinds = new RewindRoutes(broker, groups);
+        this.owners = new GroupOwners(broker, groups, redactUserName);
         this.deletions = new GroupDeletions(vertx, broker, clusterRpc, configuration, groups, settings);
     }
 
@@ -81,6 +85,8 @@ public final class GroupRoutes implements Routes {
         ApiRouter api = new ApiRouter(router)
                 .on(GroupsApi.LIST, this::list)
                 .on(GroupsApi.SHOW, this::show)
+                .on(GroupsApi.OWNER, owners::show)
+                .on(GroupsApi.BIND, owners::bind)
                 .on(GroupsApi.REWIND, rewinds::rewind)
                 .on(GroupsApi.CANCEL_REWIND, rewinds::cancel)
                 .on(GroupsApi.DELETE, deletions::delete);

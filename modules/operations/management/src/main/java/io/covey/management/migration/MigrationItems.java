@@ -24,7 +24,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Validates the items of a request and converts them. Throws an {@link ApiException} for a malformed one. */
-record MigrationItems(long nowMillis, UnaryOperator<String> owners) {
+record MigrationItems(long nowMillis, UnaryOperator<String> owners, boolean needsUser) {
     private static final int PACKET_IDS = 65_535;
 
     ImportItem convert(MigrationItem item) {
@@ -63,6 +63,10 @@ record MigrationItems(long nowMillis, UnaryOperator<String> owners) {
         }
         String user = Objects.requireNonNullElse(session.user(), Command.OpenSession.ANONYMOUS);
         require(isMqtt(user), "user must be a valid User Name");
+        require( // [ownership]
+                !needsUser || !user.isEmpty() || Boolean.TRUE.equals(session.firstUser()),
+                "the session of '" + clientId(item) + "' has no user, so any user could take its messages; leave it out"
+                        + " with --exclude, or accept that for all such sessions with --first-user (firstUser)");
         Result.UnfinishedFlows flows = flows(session);
         return new ImportItem.Session(
                 clientId(item),

@@ -24,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
@@ -34,9 +35,15 @@ public final class MigrationRoutes implements Routes {
     private final Vertx vertx;
     private final RunningBroker broker;
     private final UnaryOperator<String> owners;
+    private final BooleanSupplier bindsSessions;
 
-    /** @param owners returns the owner for a session of a user name */
-    public MigrationRoutes(Vertx vertx, RunningBroker broker, UnaryOperator<String> owners) {
+    /**
+     * @param owners returns the owner for a session of a user name
+     * @param bindsSessions returns whether clients prove a user name, to which their sessions then belong
+     */
+    public MigrationRoutes(
+            Vertx vertx, RunningBroker broker, UnaryOperator<String> owners, BooleanSupplier bindsSessions) {
+        this.bindsSessions = bindsSessions;
         this.owners = owners;
         this.vertx = vertx;
         this.broker = broker;
@@ -55,7 +62,8 @@ public final class MigrationRoutes implements Routes {
         }
         List<MigrationItem> items = request.body().items();
         check(items);
-        MigrationItems converter = new MigrationItems(broker.operatorLoop().clusterMillis(), owners);
+        MigrationItems converter =
+                new MigrationItems(broker.operatorLoop().clusterMillis(), owners, bindsSessions.getAsBoolean());
         ImportBatch batch = new ImportBatch(
                 UUID.nameUUIDFromBytes(request.body().importId().getBytes(StandardCharsets.UTF_8)),
                 items.stream()

@@ -7,12 +7,14 @@ import io.covey.api.ConfigurationApi.ChangeEffect;
 import io.covey.api.ConfigurationApi.NodePreview;
 import io.covey.api.ConfigurationApi.PreviewRequest;
 import io.covey.api.ConfigurationApi.ProposedChange;
+import io.covey.api.ConfigurationApi.Release;
 import io.covey.api.Missing;
 import io.covey.api.binding.OmitIfNull;
 import io.covey.auth.AccessPreview;
 import io.covey.auth.AuthenticatorChain;
 import io.covey.broker.Node;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.management.admin.RunningSettings;
@@ -69,9 +71,10 @@ public final class PreviewRoutes implements Routes {
             Tally.Counts counts,
             List<String> notEvaluated,
             List<String> warnings,
-            @OmitIfNull @Nullable String error) {
+            @OmitIfNull @Nullable String error,
+            @OmitIfNull @Nullable Release release) {
         static Findings none(@Nullable String error) {
-            return new Findings(null, new Tally().counts(), List.of(), List.of(), error);
+            return new Findings(null, new Tally().counts(), List.of(), List.of(), error, null);
         }
     }
 
@@ -154,6 +157,7 @@ public final class PreviewRoutes implements Routes {
                 counts.messages(),
                 counts.queues(),
                 counts.examples(),
+                result.responses().getFirst().body().release(),
                 !timedOut && counts.unknownUsers() == 0,
                 timedOut,
                 counts.unknownUsers(),
@@ -172,7 +176,14 @@ public final class PreviewRoutes implements Routes {
                 .compose(prepared -> {
                     var proposal = Objects.requireNonNull(prepared);
                     Tally tally = new Tally();
+                    ReleaseScan release = withQueues ? releaseScan(context, proposal, deadlineNanos) : null;
                     return Future.join(
+                                    release == null
+                                            ? Future.succeededFuture()
+                                            : release.run().otherwise(failure -> {
+                                                tally.markIncomplete();
+                                                return null;
+                                            }),
                                     examineConnections(context, proposal, deadlineNanos, tally),
                                     withQueues
                                             ? examineQueues(context, proposal, deadlineNanos, tally)
@@ -186,7 +197,8 @@ public final class PreviewRoutes implements Routes {
                                     tally.counts(),
                                     proposal.notEvaluated(),
                                     proposal.warnings(),
-                                    null));
+                                    null,
+                                    release == null ? null : release.found()));
                 })
                 .otherwise(failure -> {
                     if (!(failure instanceof ConfigurationException)) {
@@ -196,10 +208,19 @@ public final class PreviewRoutes implements Routes {
                 });
     }
 
+    private @Nullable ReleaseScan releaseScan(Context context, Proposal proposal, long deadlineNanos) {
+        Node node = broker.serving();
+        return node != null
+                        && proposal.mayGrant()
+                        && node.state().members().formatVersion() >= FormatVersion.READ_SCOPES
+                ? new ReleaseScan(context, node, proposal.access(), deadlineNanos)
+                : null;
+    }
+
     private Future<?> examineConnections(Context context, Proposal proposal, long deadlineNanos, Tally tally) {
         AccessPreview access = proposal.access();
         Node node = broker.serving();
-        if (access == null || node == null) {
+        if (!proposal.affectsClients() || node == null) {
             return Future.succeededFuture();
         }
         CompletableFuture<Boolean> visited = new CompletableFuture<>();

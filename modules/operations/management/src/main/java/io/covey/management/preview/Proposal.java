@@ -20,21 +20,24 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A change as it would apply to this node.
  *
  * @param changed the keys that would change at once
- * @param access evaluates clients; null if the change cannot disconnect or deny any
+ * @param access evaluates clients
+ * @param affectsClients whether the change can disconnect or deny a client
  * @param mayDeny whether the change can deny a subscription
+ * @param mayGrant whether it can allow a subscription further topics
  */
 record Proposal(
         Configuration before,
         ReloadScope after,
         List<String> changed,
-        @Nullable AccessPreview access,
+        AccessPreview access,
+        boolean affectsClients,
         boolean mayDeny,
+        boolean mayGrant,
         List<String> warnings)
         implements AutoCloseable {
 
@@ -106,15 +109,13 @@ record Proposal(
         boolean examinesClients = mayDeny
                 || (role != null && roleBefore.isEmpty())
                 || changed.stream().anyMatch(CONNECTION_KEYS.asMatchPredicate());
-        if (!examinesClients) {
-            access.close();
-        }
+        boolean mayGrant = mayDeny || role != null || changed.contains(AccessKeys.RULES.name());
 
         List<String> warnings = new ArrayList<>(AccessWidening.ofSettings(before, next));
         if (role != null) {
             warnings.addAll(AccessWidening.ofRules("the role '" + role.name() + "'", roleBefore, role.rules()));
         }
-        return new Proposal(before, after, changed, examinesClients ? access : null, mayDeny, warnings);
+        return new Proposal(before, after, changed, access, examinesClients, mayDeny, mayGrant, warnings);
     }
 
     /** Returns whether the second list is the first with more allow rules. The first rule of a list denies everything else. */
@@ -136,8 +137,6 @@ record Proposal(
 
     @Override
     public void close() {
-        if (access != null) {
-            access.close();
-        }
+        access.close();
     }
 }

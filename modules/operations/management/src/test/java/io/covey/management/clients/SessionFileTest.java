@@ -17,10 +17,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @NullMarked
 class SessionFileTest {
-    private static final SessionTemplate DEFAULTS = new SessionTemplate(List.of("all"), null, 60L, null, null);
+    private static final SessionTemplate DEFAULTS = new SessionTemplate(List.of("all"), null, 60L, null, null, null);
 
     private static SessionFile parse(String text) {
-        return SessionFile.parse(text, DEFAULTS);
+        return SessionFile.parse(text, DEFAULTS, false);
     }
 
     @ParameterizedTest
@@ -98,7 +98,7 @@ class SessionFileTest {
         assertThatThrownBy(() -> parse("a\n".repeat(SessionFile.SESSIONS_MAX + 1)))
                 .hasMessageContaining("200000 sessions");
         assertThatThrownBy(() -> parse(",".repeat(2_000_001))).hasMessageContaining("2000000 cells");
-        assertThatThrownBy(() -> SessionFile.parse("a", new SessionTemplate(null, null, null, null, null)))
+        assertThatThrownBy(() -> SessionFile.parse("a", new SessionTemplate(null, null, null, null, null, null), false))
                 .hasMessageStartingWith("no subscriptions are given");
     }
 
@@ -115,5 +115,17 @@ class SessionFileTest {
     void aFirstLineThatIsUnlikeTheOthersGetsAWarning() {
         assertThat(parse("Zähler\nm1\nm2").warnings).singleElement().asString().contains("'Zähler'");
         assertThat(parse("kitchen\nm1\ngarage").warnings).isEmpty();
+    }
+
+    @Test
+    void whereClientsAuthenticateASessionNeedsAUserOrAnExplicitFirstUser() {
+        String text = "client_id,user\na,ann\nb,\n";
+        SessionTemplate firstUser = new SessionTemplate(List.of("all"), null, 60L, null, null, true);
+
+        assertThat(SessionFile.parse(text, DEFAULTS, true).lines)
+                .satisfiesExactly(
+                        line -> assertThat(line.session()).isNotNull(),
+                        line -> assertThat(line.toString()).contains("has no user", "--first-user"));
+        assertThat(SessionFile.parse(text, firstUser, true).lines).allMatch(line -> line.session() != null);
     }
 }

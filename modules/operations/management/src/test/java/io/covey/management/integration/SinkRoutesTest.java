@@ -63,7 +63,8 @@ class SinkRoutesTest {
                 port.clusterRpc,
                 () -> ConfigurationLoader.load(null, Map.of(), keys),
                 Map::of,
-                null);
+                null,
+                name -> name);
         port.open(
                 new NamedOperators(),
                 new DeadLetterRoutes(new NotServing(), sinks::deadLetterQueue, name -> null, groups, List::of));

@@ -103,6 +103,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executors;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -348,6 +349,8 @@ public final class ManagementPort {
                 spill,
                 this::nodeFormat,
                 plugins());
+        BooleanSupplier bindsSessions = () ->
+                administration.chain().bindsSessions(administration.state().hasUsersOrRoles());
         List<Routes> all = new ArrayList<>(List.of(
                 new DashboardRoutes(),
                 new ManualRoutes(),
@@ -381,9 +384,18 @@ public final class ManagementPort {
                         node,
                         user -> administration
                                 .chain()
-                                .sessionOwnerOf(user, administration.state().hasUsersOrRoles())),
+                                .sessionOwnerOf(user, administration.state().hasUsersOrRoles()),
+                        bindsSessions),
                 new ClientRoutes(
-                        vertx, node, rpc, metrics.history(), histories, health, payloads, metrics::redactUserName),
+                        vertx,
+                        node,
+                        rpc,
+                        metrics.history(),
+                        histories,
+                        health,
+                        payloads,
+                        metrics::redactUserName,
+                        bindsSessions),
                 new RuleRoutes(settings.nodeName(), settings.plugins()::functions),
                 new RefusalRoutes(histories)));
         RunningSettings changed = changeable;
@@ -414,8 +426,8 @@ public final class ManagementPort {
                                     settings.buckets(), next, LimitReader.spills(settings.configuration()))),
                     unreplicated));
         }
-        GroupRoutes groupRoutes =
-                new GroupRoutes(vertx, node, rpc, this::effectiveConfiguration, groups::configured, overrides);
+        GroupRoutes groupRoutes = new GroupRoutes(
+                vertx, node, rpc, this::effectiveConfiguration, groups::configured, overrides, metrics::redactUserName);
         all.add(groupRoutes);
         all.add(new DeadLetterRoutes(
                 node,

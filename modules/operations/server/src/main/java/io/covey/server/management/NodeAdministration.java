@@ -105,6 +105,7 @@ public final class NodeAdministration implements RecordTransport, Administration
         Node current = running.serving();
         if (current != null) {
             current.disconnectRevoked();
+            GrantedTopics.apply(current);
         }
     }
 

@@ -30,7 +30,7 @@ class MosquittoDatabaseFuzzTest {
             return false;
         }
         List<Long> numbers = new ArrayList<>();
-        new ItemConverter(database, clientId -> false, true, 0, new ItemConverter.Target() {
+        new ItemConverter(database, clientId -> false, ItemConverter.Owners.LAST_USER, 0, new ItemConverter.Target() {
                     @Override
                     public void add(MigrationItem item, long bytes) {
                         numbers.add(item.number());

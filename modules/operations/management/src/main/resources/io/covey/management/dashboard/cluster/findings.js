@@ -89,7 +89,7 @@ const NODE_TEXTS = {
   silent_consumers: (subject, nodes) => ({title: t('memory.silent', subject), text: nodes.flatMap((node) => node.memoryUsage.silentClientIds)
     .map((id, i) => html`${i > 0 && t('findings.separator')}<${ClientLink} id=${id} />`)}),
   messages_withheld: ({n}) => ({title: t('findings.withheld', {n}), text: t('findings.withheldAdvice'),
-    link: t('configuration.settings'), href: address('configuration', {search: 'denied-delivery'})}),
+    link: t('configuration.settings'), href: address('configuration', {search: 'access.'})}),
   messages_dropped: ({n}, nodes, {cause}) => ofDrops(n, cause),
   messages_evicted: ({n}, nodes) => ({...ofDrops(n, 'absent_session'),
     title: t('findings.evicted', {n, time: duration(Math.min(...nodes.map((node) => node.evictions?.ageSeconds ?? 0)))})}),

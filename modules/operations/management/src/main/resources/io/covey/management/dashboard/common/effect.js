@@ -7,7 +7,7 @@ import {Missing, Notice, Said} from './parts.js';
 /**
  * @typedef {{clientId: string, effect: string, detail: string}} AffectedClient
  * @typedef {{disconnected: number, denied: number, droppedMessages: number, queues: number, examples: AffectedClient[],
- *     complete: boolean, timedOut: boolean, unknownUsers: number, notEvaluated: string[], warnings: string[],
+ *     release?: {messages: number, sessions: number}, complete: boolean, timedOut: boolean, unknownUsers: number, notEvaluated: string[], warnings: string[],
  *     failed: {node: string, error: string}[], nodes: {node: string, changed: string[], restartRequired: string[]}[], missing: object}} ChangeEffect
  */
 
@@ -23,7 +23,8 @@ const EFFECTS = {
 
 /** @param {ChangeEffect} effect */
 function isHarmful(effect) {
-  return effect.disconnected + effect.denied + effect.droppedMessages + effect.notEvaluated.length > 0 || !effect.complete;
+  return effect.disconnected + effect.denied + effect.droppedMessages + effect.notEvaluated.length > 0 || !effect.complete
+    || effect.release !== undefined;
 }
 
 /** @param {{nodes: {node: string, changed?: string[], restartRequired: string[], hiddenKeys?: string[]}[]}} properties */
@@ -42,12 +43,13 @@ export function PendingRestarts({nodes}) {
 
 /** @param {{effect: ChangeEffect}} properties */
 function Effect({effect}) {
-  const {disconnected, denied, droppedMessages, queues, examples, notEvaluated} = effect;
+  const {disconnected, denied, droppedMessages, queues, examples, notEvaluated, release} = effect;
   return html`${effect.nodes.length > 0 && html`<${Notice} live kind=${isHarmful(effect) ? 'warning' : 'info'}
       title=${isHarmful(effect) ? t('effect.title') : t('effect.none')}>
       ${disconnected > 0 && html`<div>${t('effect.disconnected', {n: disconnected})}</div>`}
       ${denied > 0 && html`<div>${t('effect.denied', {n: denied})}</div>`}
       ${droppedMessages > 0 && html`<div>${t('effect.dropped', {n: droppedMessages, queues})}</div>`}
+      ${release && html`<div>${t('effect.release', {n: release.messages, sessions: release.sessions})}</div>`}
       ${effect.timedOut && html`<div>${t('effect.incomplete')}</div>`}
       ${effect.unknownUsers > 0 && html`<div>${t('effect.unknownUsers', {n: effect.unknownUsers})}</div>`}
       ${notEvaluated.length > 0 && html`<div>${t('effect.notEvaluated', {keys: notEvaluated.join(', ')})}</div>`}

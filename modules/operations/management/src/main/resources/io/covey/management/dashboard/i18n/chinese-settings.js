@@ -176,7 +176,7 @@ export default {
   'access.http.timeout': '请求超时；超时后拒绝该客户端',
   'access.http.connections': '每个节点对 access.http.url 的并发请求数上限；更多的客户端最多等待到超时',
   'access.http.cache': '客户端的规则为其下次连接缓存的时长；0：不缓存',
-  'access.denied-delivery': 'ACL 不允许订阅者接收持久会话中的 QoS 1 或 2 消息时的操作；withhold：保留消息，直到 ACL 允许；drop：丢弃消息',
+  'access.denied-delivery': 'ACL 不允许订阅者接收持久会话中的 QoS 1 或 2 消息时的操作；withhold：若该主题是被 ACL 变更收回的，则保留消息，直到 ACL 允许；drop：丢弃消息',
   'access.refused-publish': 'ACL 拒绝 PUBLISH 时的操作；MQTT 5 客户端会收到原因码，QoS 1 或 2 的 MQTT 3 消息会被确认并保留（dead-letter）、确认并丢弃（drop）或导致连接关闭（reject）；disconnect：始终关闭连接',
   'mqtt.receive-maximum': '一个客户端未确认的 QoS 1 和 2 发布数上限',
   'mqtt.max-inflight': '发往一个 MQTT 3 客户端的未确认消息数上限；未设置时，若客户端确认及时，最多可增至 16,384',

@@ -12,11 +12,11 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
 @NullMarked
-class HistoryTrimTest {
+class ExpendableQueuesTest {
     private static final long MIB = 1 << 20;
 
-    private final HistoryTrim trim =
-            new HistoryTrim(List.of(history("large", 0, 200), history("large", 1, 200), history("small", 0, 20)));
+    private final ExpendableQueues trim = ExpendableQueues.histories(
+            List.of(history("large", 0, 200), history("large", 1, 200), history("small", 0, 20)));
 
     @Test
     void nothingIsTrimmedBelowSixtyPercent() {
@@ -38,6 +38,21 @@ class HistoryTrimTest {
                         .sum())
                 .isEqualTo(420 * MIB);
         assertThat(trim.without(space(1_000)).isShort()).isFalse();
+    }
+
+    @Test
+    void withheldMessagesGoJustBeforeTopicsAreBlockedAndKeepTheirShare() {
+        Summary store = new Summary(QueueName.attributed("$withheld/c"), Summary.CONNECTED, 1, 400 * MIB, 400 * MIB);
+        ExpendableQueues withheld =
+                ExpendableQueues.withheld(List.of(new EvictionOrder.Queue(0, store), history("other", 0, 200)));
+
+        assertThat(withheld.victims(space(700))).isEmpty();
+        assertThat(withheld.victims(space(725))).singleElement().satisfies(victim -> {
+            assertThat(victim.queue()).isEqualTo(store.queue());
+            assertThat(victim.queueBytes()).isBetween(49 * MIB, 51 * MIB);
+        });
+        assertThat(withheld.victims(space(2_000)).getFirst().queueBytes()).isBetween(349 * MIB, 351 * MIB);
+        assertThat(withheld.without(space(1_000)).isShort()).isFalse();
     }
 
     private static SpaceUse space(long usedMib) {
