@@ -40,7 +40,7 @@ public interface AccessControl {
      * @param method the authentication method that has accepted the client
      */
     default CompletableFuture<?> recordSuppliedRules(ClientIdentity client, String method) {
-        return CompletableFuture.completedFuture(null);
+        return CompletableFuture.completedFuture(true);
     }
 
     /** Returns whether a client is refused unless its user has a role, or its authentication supplies rules. */

@@ -171,7 +171,7 @@ public final class AccessRules implements AccessControl {
         // A backend can mark its superusers without restricting anybody.
         if (!client.hasSuppliedRules()
                 || ClientIdentity.SUPERUSER_ACL.equals(client.attributes().get(ClientIdentity.ACL))) {
-            return CompletableFuture.completedFuture(null);
+            return CompletableFuture.completedFuture(true);
         }
         if (!history.hasHadRules(AclHistory.SUPPLIED) && !admitsWithoutRules()) {
             LOG.warn(
@@ -182,7 +182,7 @@ public final class AccessRules implements AccessControl {
         history.recordRules(method); // read by nodes of release 0.6
         history.recordRules(AclHistory.SUPPLIED);
         return admitsWithoutRules()
-                ? CompletableFuture.completedFuture(null)
+                ? CompletableFuture.completedFuture(true)
                 : history.whenApplied(AclHistory.SUPPLIED);
     }
 

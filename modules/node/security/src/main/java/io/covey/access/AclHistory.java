@@ -56,7 +56,7 @@ public interface AclHistory {
      * if the record cannot be stored.
      */
     default CompletableFuture<?> whenApplied(String scope) {
-        return CompletableFuture.completedFuture(null);
+        return CompletableFuture.completedFuture(true);
     }
 
     /** Returns a history that ends with the process. */

@@ -79,7 +79,7 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
     private volatile int loadsDone = -1;
     private volatile @Nullable PasswordRehasher rehasher;
     private volatile @Nullable PeerSettings peers;
-    private volatile Supplier<CompletableFuture<?>> syncOthers = () -> CompletableFuture.completedFuture(null);
+    private volatile Supplier<CompletableFuture<?>> syncOthers = () -> CompletableFuture.completedFuture(true);
 
     /** The id that this node's bridges use while none is stored, or the empty string. */
     private volatile String proposedBridgeId = "";

@@ -91,7 +91,7 @@ final class StoredAclHistory implements AclHistory {
 
     private CompletableFuture<?> apply(String key) {
         if (isPolledByAll(key) || isPolledByAll(HAD_RULES + ALL_CLIENTS)) {
-            return CompletableFuture.completedFuture(null);
+            return CompletableFuture.completedFuture(true);
         }
         return syncAllNodes.get().thenRun(() -> {
             if (!isStored(key)) {

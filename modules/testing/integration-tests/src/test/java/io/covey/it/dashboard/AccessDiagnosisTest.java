@@ -113,7 +113,7 @@ class AccessDiagnosisTest {
                     () -> assertThat(pump.subscribeFor("commands/pump", 1)).isOne());
             assertThat(verdict("pump")).isEqualTo("fine_client");
 
-            pump.publish("valves/1", "open", 0);
+            pump.send(pump.make.publish("valves/1", "open", 0, 0));
             Waiting.untilDone(
                     "the publish is denied", () -> assertThat(verdict("pump")).isEqualTo("publish_denied"));
             diagnose("pump", "The ACL denied a publish of pump to valves/1");
