@@ -37,6 +37,14 @@ public final class ScriptDevice implements Device {
                         picture.toString()));
     }
 
+    /** Starts a script among the resources with these arguments. */
+    public static ScriptDevice start(Path directory, String program, String script, List<String> arguments)
+            throws IOException {
+        List<String> command = new ArrayList<>(List.of(program, resource(script).toString()));
+        command.addAll(arguments);
+        return new ScriptDevice(directory, command);
+    }
+
     /** A page in a browser without a window. */
     static ScriptDevice browse(String url, String... options) throws IOException, InterruptedException {
         Path profile = Files.createTempDirectory(Path.of(System.getProperty("covey.work")), "browser-");
