@@ -1,5 +1,6 @@
 package io.covey.admin;
 
+import io.covey.auth.AccessWidening;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.HashMap;

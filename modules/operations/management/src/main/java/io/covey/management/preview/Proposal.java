@@ -1,6 +1,5 @@
 package io.covey.management.preview;
 
-import io.covey.admin.AccessWidening;
 import io.covey.admin.Administration;
 import io.covey.admin.Overrides;
 import io.covey.admin.Users;
@@ -8,6 +7,7 @@ import io.covey.api.ConfigurationApi.ProposedChange;
 import io.covey.api.ConfigurationApi.ProposedRole;
 import io.covey.api.ConfigurationApi.ProposedUser;
 import io.covey.auth.AccessPreview;
+import io.covey.auth.AccessWidening;
 import io.covey.auth.AuthenticatorChain;
 import io.covey.config.AccessKeys;
 import io.covey.config.Configuration;

@@ -1,4 +1,4 @@
-package io.covey.admin;
+package io.covey.auth;
 
 import io.covey.access.ShadowedRules;
 import io.covey.config.AccessKeys;
