@@ -8,6 +8,9 @@ import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.ConfigurationLoader;
 import io.covey.deadletter.DeadLetterMonitor;
+import io.covey.protocol.Message;
+import io.covey.protocol.Properties;
+import io.covey.protocol.QoS;
 import io.covey.targets.SinkExtensions;
 import java.util.Arrays;
 import java.util.List;
@@ -108,5 +111,17 @@ class SinkSettingsTest {
                 SinkSettings.all(republishing(keys)),
                 new Sinks.Environment(
                         "a", Runnable::run, () -> "", () -> 0, () -> 0, new DeadLetterMonitor(() -> 0), () -> 0));
+    }
+
+    @Test
+    void theReasonOfAStoredDeadLetterIsMaskedWhenItIsRead() {
+        Message entry = new Message("a", new byte[] {0}, QoS.AT_LEAST_ONCE, false, Properties.EMPTY, 0, Message.NEVER);
+        Message stored = SinkLetters.wrap(entry, "status 400: no hook /hooks/Xq7path for Xq7key");
+
+        assertThat(read("s", "topics=a;url=http://localhost/hooks/Xq7path;headers=X-Key: Xq7key")
+                        .letterDecoder()
+                        .apply(stored)
+                        .reason())
+                .isEqualTo("status 400: no hook **** for ****");
     }
 }

@@ -46,6 +46,21 @@ class PostgresTargetTest extends SqlTargetContract {
     }
 
     @Test
+    void anErrorDoesNotQuoteALiteralOfTheStatement() throws Exception {
+        createTable("n integer CHECK (n > 1), m integer, k text");
+        try (TestSink invalid = sink("statement=INSERT INTO t (n, m) VALUES (${n}, 'k7-s3cret')");
+                TestSink rejecting =
+                        sink("statement=INSERT INTO t (n, k) VALUES (${n}, '" + "k7s3cret".repeat(20) + "')")) {
+            assertThat(invalid.write(numbered(2, 2)).toString())
+                    .contains("invalid input syntax")
+                    .doesNotContain("s3cret");
+            assertThat(rejecting.write(numbered(1, 1)).toString())
+                    .contains("check constraint")
+                    .doesNotContain("s3cret");
+        }
+    }
+
+    @Test
     void dataErrorsThatNoRecordCausesAreRetried() throws Exception {
         createTable("id integer GENERATED ALWAYS AS IDENTITY (MAXVALUE 2), n integer, m integer");
         try (TestSink constant = sink("statement=INSERT INTO t (n, m) VALUES (${n}, 'x')");
