@@ -122,7 +122,8 @@ public final class OpenApiGenerator {
     private static void addEntityTags(ObjectNode operation, Endpoint<?, ?> endpoint) {
         boolean takesConfirm =
                 endpoint.parameters().stream().anyMatch(field -> field.name().equals("confirm"));
-        if (endpoint.documentation().responses().containsKey(PRECONDITION_FAILED) && !takesConfirm) {
+        String precondition = endpoint.documentation().responses().get(PRECONDITION_FAILED);
+        if (precondition != null && (!takesConfirm || precondition.contains("If-Match"))) {
             operation
                     .withArrayProperty("parameters")
                     .addObject()
