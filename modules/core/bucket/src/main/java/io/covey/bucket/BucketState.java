@@ -160,7 +160,7 @@ public final class BucketState {
         moves = new QueueMoves(memoryAccount, spillIndex, sessions, outbox, appendOrigins);
         delayed = new DelayedStore(memoryAccount, outbox, appendOrigins, retained::checkDelayed);
         imports = new Imports(memoryAccount, sessions, connections, retained, delayed);
-        sliced = new SlicedSearch(sessions, maintenance, retained, delayed, outbox);
+        sliced = new SlicedSearch(sessions, maintenance, retained, delayed, outbox, groups.current());
         ranked = new RankedSearch(sessions, maintenance, index, groups, retained, sliced);
         recalls = new Recalls(memoryAccount, sessions, delayed, outbox);
         spiller = new QueueSpiller(memoryAccount, spillIndex, sessions, groups, eviction, recalls);

@@ -4,12 +4,14 @@ import io.covey.broker.lane.Lanes;
 import io.covey.broker.query.BucketQueries;
 import io.covey.broker.query.PagedQuery;
 import io.covey.broker.spi.DueMessageAuthorizer;
+import io.covey.bucket.command.AccessCommand;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DelayedCommand;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.UserDataQuery;
 import io.covey.bucket.model.DelayedKey;
+import io.covey.bucket.model.GroupClaim;
 import io.covey.control.EventLoop;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -125,17 +127,31 @@ public final class UserDataSweep {
                 next.run();
                 return;
             }
-            Command delete = query.kind() == UserDataQuery.Kind.DELAYED
-                    ? new DelayedCommand.Cancel(DelayedKey.ofCursor(item.id()))
-                    : new MaintenanceCommand.DeleteUnchanged(item.id(), 0, Long.MAX_VALUE, Long.MAX_VALUE);
-            lanes.lane(partition).submit(delete, true, result -> {
+            lanes.lane(partition).submit(deletion(item.id()), true, result -> {
                 record(
                         item,
-                        result instanceof Result.DelayedCancelled cancelled
-                                ? cancelled.messages() > 0
-                                : ((Result.SessionsDeleted) result).sessions() > 0);
+                        switch (result) {
+                            case Result.DelayedCancelled cancelled -> cancelled.messages() > 0;
+                            case Result.SessionsDeleted deleted -> deleted.sessions() > 0;
+                            default -> result instanceof Result.Done && isName();
+                        });
                 next.run();
             });
+        }
+
+        private Command deletion(String id) {
+            return switch (query.kind()) {
+                case DELAYED -> new DelayedCommand.Cancel(DelayedKey.ofCursor(id));
+                case CLIENT_IDS -> new Command.BindSession(id, Command.OpenSession.ANONYMOUS);
+                // Other members may remain, and its messages must pass neither to a namesake nor to the next reader.
+                case GROUPS -> new AccessCommand.BindGroup(id, GroupClaim.OPERATOR.getFirst(), true);
+                case SESSIONS, DUE, DEAD_LETTERS ->
+                    new MaintenanceCommand.DeleteUnchanged(id, 0, Long.MAX_VALUE, Long.MAX_VALUE);
+            };
+        }
+
+        private boolean isName() {
+            return query.kind() == UserDataQuery.Kind.CLIENT_IDS || query.kind() == UserDataQuery.Kind.GROUPS;
         }
 
         private void record(UserDataQuery.Item item, boolean handled) {

@@ -277,7 +277,7 @@ class GroupOwnerTest {
         List<Result> results = new ArrayList<>();
         int partition = Partitions.ofShared(GROUP, cluster.buckets.count());
         for (AccessCommand each :
-                List.of(new AccessCommand.FindGroupOwner(GROUP), new AccessCommand.BindGroup(GROUP, "reader"))) {
+                List.of(new AccessCommand.FindGroupOwner(GROUP), new AccessCommand.BindGroup(GROUP, "reader", false))) {
             cluster.nodes.values().iterator().next().node.command(partition, each, results::add);
         }
         pass(100);

@@ -80,7 +80,7 @@ public sealed interface AccessCommand extends Command.AccessBase {
     }
 
     /** Gives a group to another user, if it exists or has left dead letters. Its members stay. Returns {@link Result.Done}. */
-    record BindGroup(String filter, String user) implements AccessCommand {
+    record BindGroup(String filter, String user, boolean keepsRoles) implements AccessCommand {
         @Override
         public CommandType type() {
             return CommandType.BIND_GROUP;
@@ -93,11 +93,11 @@ public sealed interface AccessCommand extends Command.AccessBase {
 
         @Override
         public void write(ByteWriter out) {
-            out.string(filter).string(user);
+            out.string(filter).string(user).bool(keepsRoles);
         }
 
         static BindGroup read(ByteReader in) {
-            return new BindGroup(in.string(), in.string());
+            return new BindGroup(in.string(), in.string(), in.bool());
         }
     }
 

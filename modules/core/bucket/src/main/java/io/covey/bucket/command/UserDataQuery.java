@@ -23,13 +23,17 @@ public record UserDataQuery(Kind kind, SortedSet<String> users) implements Ranke
         /** The wills and delayed messages that are being published. */
         DUE,
         /** The queues of denied messages. */
-        DEAD_LETTERS
+        DEAD_LETTERS,
+        /** The reserved client ids without a session. */
+        CLIENT_IDS,
+        /** The groups that a user owns. */
+        GROUPS
     }
 
     /**
-     * A session, a queue or a message.
+     * A session, a queue, a message, a client id or a group.
      *
-     * @param id the client id of a session or queue, or the cursor of a message
+     * @param id a client id, the filter of a group, or the cursor of a message
      * @param messages the queued messages, or -1 for a transient session
      * @param inUse whether it cannot be deleted now, because a connection or a shard is working on it
      * @param subject if not empty, the item is the user's only if this subject has a verified user

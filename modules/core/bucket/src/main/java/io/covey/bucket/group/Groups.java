@@ -241,19 +241,29 @@ public final class Groups {
     }
 
     /** Applies {@link AccessCommand.FindGroupOwner}. */
-    public Result ownersOf(String filter) {
+    public Result.Owners ownersOf(String filter) {
         Group group = homes.get(filter);
         List<String> owners = group == null ? ended.ownersOf(filter) : group.owners();
         return owners == null ? Result.Owners.NOT_FOUND : new Result.Owners(true, owners);
     }
 
+    /** Returns the filters of the groups that have an owner, including ended ones, each with its owners. */
+    public Stream<Map.Entry<String, List<String>>> owners() {
+        return Stream.concat(
+                        homes.values().stream().map(group -> Map.entry(group.filter(), group.owners())), ended.owners())
+                .filter(each -> !each.getValue().isEmpty());
+    }
+
     /** Applies {@link AccessCommand.BindGroup}. */
     public Result bind(AccessCommand.BindGroup bind) {
+        Stream<String> roles =
+                bind.keepsRoles() ? ownersOf(bind.filter()).names().stream().skip(1) : Stream.empty();
+        List<String> owners = Stream.concat(Stream.of(bind.user()), roles).toList();
         Group group = homes.get(bind.filter());
         if (group != null) {
-            group.setOwners(List.of(bind.user()));
+            group.setOwners(owners);
         }
-        ended.setOwners(bind.filter(), List.of(bind.user()));
+        ended.setOwners(bind.filter(), owners);
         return EmptyResults.DONE;
     }
 

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +69,11 @@ public final class EndedGroups {
     public @Nullable List<String> ownersOf(String filter) {
         Ended ended = byFilter.get(filter);
         return ended == null ? null : ended.owners;
+    }
+
+    /** Returns each filter with its owners. */
+    public Stream<Map.Entry<String, List<String>>> owners() {
+        return byFilter.entrySet().stream().map(entry -> Map.entry(entry.getKey(), entry.getValue().owners));
     }
 
     /**

@@ -16,7 +16,9 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Spliterators;
 import java.util.TreeMap;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,6 +97,14 @@ public final class ReservedClientIds {
     public @Nullable String ownerOf(String clientId) {
         byte[] packed = size == 0 ? null : records.find(clientId);
         return packed == null ? null : Reservation.of(clientId, packed).owner;
+    }
+
+    /** Iterates the client ids after this one, with their owners. Valid until an id is added or removed. */
+    public Iterator<Map.Entry<String, String>> ownersAfter(String clientId) {
+        Iterator<RecordBlocks.Entry> entries = records.from(clientId + '\0');
+        return StreamSupport.stream(Spliterators.spliteratorUnknownSize(entries, 0), false)
+                .map(entry -> Map.entry(entry.clientId(), Reservation.of(entry).owner))
+                .iterator();
     }
 
     /** Reserves a client id that has no reservation. */

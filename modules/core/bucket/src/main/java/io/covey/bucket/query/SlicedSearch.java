@@ -10,6 +10,7 @@ import io.covey.bucket.command.UserDataQuery;
 import io.covey.bucket.deadletter.DeniedQueue;
 import io.covey.bucket.delayed.DelayedStore;
 import io.covey.bucket.eviction.SessionMaintenance;
+import io.covey.bucket.group.Groups;
 import io.covey.bucket.model.DelayedKey;
 import io.covey.bucket.model.DelayedMessage;
 import io.covey.bucket.model.FormatVersion;
@@ -58,6 +59,7 @@ public final class SlicedSearch {
     private final RetainedStore retained;
     private final DelayedStore delayed;
     private final Outbox outbox;
+    private final Groups groups;
     private final boolean bounded;
 
     public SlicedSearch(
@@ -65,8 +67,9 @@ public final class SlicedSearch {
             SessionMaintenance maintenance,
             RetainedStore retained,
             DelayedStore delayed,
-            Outbox outbox) {
-        this(sessions, maintenance, retained, delayed, outbox, true);
+            Outbox outbox,
+            Groups groups) {
+        this(sessions, maintenance, retained, delayed, outbox, groups, true);
     }
 
     private SlicedSearch(
@@ -75,7 +78,9 @@ public final class SlicedSearch {
             RetainedStore retained,
             DelayedStore delayed,
             Outbox outbox,
+            Groups groups,
             boolean bounded) {
+        this.groups = groups;
         this.outbox = outbox;
         this.sessions = sessions;
         this.maintenance = maintenance;
@@ -86,7 +91,7 @@ public final class SlicedSearch {
 
     /** Returns a search whose slices end only with the scan, or with a full page. */
     SlicedSearch unbounded() {
-        return new SlicedSearch(sessions, maintenance, retained, delayed, outbox, false);
+        return new SlicedSearch(sessions, maintenance, retained, delayed, outbox, groups, false);
     }
 
     /** Runs the slice, and returns its matches and the cursor of the next one. */
@@ -142,6 +147,25 @@ public final class SlicedSearch {
                         entry -> entry.getKey().toCursor(),
                         entry -> false,
                         entry -> scan.offer(matcher.ofDelayed(entry.getKey(), entry.getValue())));
+            case CLIENT_IDS ->
+                scan.run(
+                        sessions.reservedIds().ownersAfter(slice.after()),
+                        Map.Entry::getKey,
+                        entry -> false,
+                        entry -> scan.offer(matcher.ofClientId(entry.getKey(), entry.getValue())));
+            case GROUPS ->
+                scan.run(
+                        groups.owners()
+                                .filter(each -> each.getKey().compareTo(slice.after()) > 0)
+                                .map(each -> matcher.ofGroup(
+                                        each.getKey(), each.getValue().getFirst()))
+                                .filter(Objects::nonNull)
+                                .distinct()
+                                .sorted(query.order())
+                                .iterator(),
+                        UserDataQuery.Item::id,
+                        item -> false,
+                        scan::offer);
             case DUE ->
                 scan.run(
                         outbox.entries()

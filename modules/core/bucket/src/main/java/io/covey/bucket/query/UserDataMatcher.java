@@ -11,6 +11,7 @@ import io.covey.bucket.model.Will;
 import io.covey.bucket.model.seen.LastConnection;
 import io.covey.bucket.session.SessionState;
 import io.covey.protocol.Identity;
+import io.covey.protocol.topic.Namespace;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 record UserDataMatcher(UserDataQuery query, SlicedSearch search) {
     // The prefixes of owners, which the authenticator assigns and sessions store.
     private static final String ESCAPED_USER = "$user/";
-    private static final Pattern NO_USER = Pattern.compile("\\$(attribute|certificate)/");
+    private static final Pattern NO_USER = Pattern.compile("\\$(attribute|certificate|role)/");
 
     /**
      * Matches a session that is bound to the user, or is unbound and was last used by it. One that is bound to an
@@ -32,8 +33,7 @@ record UserDataMatcher(UserDataQuery query, SlicedSearch search) {
         String clientId = session.clientId();
         String owner = session.user();
         if (owner != null && !NO_USER.matcher(owner).lookingAt()) {
-            String user = owner.startsWith(ESCAPED_USER) ? owner.substring(ESCAPED_USER.length()) : owner;
-            return query.includes(clientId, user) ? item(session, "") : null;
+            return isOwner(clientId, owner) ? item(session, "") : null;
         }
         Will will = session.will();
         Will.Sender sender = will == null ? null : will.sender();
@@ -48,6 +48,23 @@ record UserDataMatcher(UserDataQuery query, SlicedSearch search) {
                         && query.includes(clientId, last.origin().user())
                 ? item(session, "")
                 : null;
+    }
+
+    @Nullable
+    Item ofClientId(String clientId, String owner) {
+        return isOwner(clientId, owner) ? new Item(clientId, 0, false, "") : null;
+    }
+
+    /** Unlike the owner of a session, that of a group has the prefix of its tenant. */
+    @Nullable
+    Item ofGroup(String filter, String owner) {
+        return isOwner(owner, Namespace.local(owner)) ? new Item(filter, 0, false, "") : null;
+    }
+
+    private boolean isOwner(String clientId, String owner) {
+        return !NO_USER.matcher(owner).lookingAt()
+                && query.includes(
+                        clientId, owner.startsWith(ESCAPED_USER) ? owner.substring(ESCAPED_USER.length()) : owner);
     }
 
     @Nullable

@@ -407,7 +407,7 @@ final class CommandSamples extends Samples<Command> {
         add(new AccessCommand.ReserveClientId("c", "u"));
         add(new AccessCommand.FindReservation("c"));
         add(new AccessCommand.FindGroupOwner(GROUP));
-        add(new AccessCommand.BindGroup(GROUP, "u"));
+        add(new AccessCommand.BindGroup(GROUP, "u", true));
         add(new AccessCommand.SettleEndedGroups(301, List.of(GROUP), List.of("$share/h/a")));
     }
 }

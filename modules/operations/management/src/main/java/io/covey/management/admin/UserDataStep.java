@@ -51,7 +51,9 @@ public interface UserDataStep {
                 inBuckets(
                         broker,
                         Kind.DEAD_LETTERS,
-                        (found, counts) -> counts.add(Effect.DEAD_LETTERS, found.messages())));
+                        (found, counts) -> counts.add(Effect.DEAD_LETTERS, found.messages())),
+                inBuckets(broker, Kind.CLIENT_IDS, (found, counts) -> {}),
+                inBuckets(broker, Kind.GROUPS, (found, counts) -> {}));
     }
 
     private static UserDataStep inBuckets(RunningBroker broker, Kind kind, BiConsumer<Totals, Counts> count) {

@@ -50,7 +50,10 @@ final class GroupOwners {
         filterOf(change.name())
                 .compose(filter -> {
                     Namespace tenant = Namespace.containing(filter);
-                    return send(filter, new AccessCommand.BindGroup(filter, tenant.owns(user) ? user : tenant.id(user)))
+                    return send(
+                                    filter,
+                                    new AccessCommand.BindGroup(
+                                            filter, tenant.owns(user) ? user : tenant.id(user), false))
                             .compose(done -> find(filter));
                 })
                 .onComplete(reply::send, reply::fail);
