@@ -76,7 +76,9 @@ class BackupSimulationTest {
         Set<Class<?>> effects = new HashSet<>(List.of(OutboxEffect.class.getPermittedSubclasses()));
         effects.remove(OutboxEffect.OfferToConnection.class); // only Covey 0.1 has created these
         effects.remove(OutboxEffect.CheckPublishers.class); // carries no message, and a later Tick repeats it
-        effects.remove(OutboxEffect.CheckDeadLetters.class); // likewise
+        if (format < FormatVersion.KEPT_GROUP_OWNERS) {
+            effects.remove(OutboxEffect.CheckDeadLetters.class);
+        }
         assertThat(inTransit).isEqualTo(effects);
     }
 

@@ -12,6 +12,9 @@ public final class FormatVersion {
     /** The oldest version that this release writes, and can share a cluster with. */
     public static final int OLDEST = 14;
 
+    /** The newest version of the previous release. */
+    public static final int RELEASED = 15;
+
     /** Groups have an owner. A session can pass to another name of its owner, be rebound, or be replaced if empty. */
     public static final int OWNERS = 15;
 

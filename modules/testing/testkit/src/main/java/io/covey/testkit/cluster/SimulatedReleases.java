@@ -43,14 +43,15 @@ public final class SimulatedReleases {
     }
 
     /**
-     * Returns the format version at which the run of a seed starts. A quarter of the seeds start at that of the previous
-     * release.
+     * Returns the format version at which the run of a seed starts. A quarter of the seeds start at the oldest one, or at that of
+     * the previous release.
      */
     public static int initialFormat(long seed, Tampering tampering) {
         boolean mixed = tampering == Tampering.NONE
                 ? Math.floorMod(seed, 4) == 3
                 : tampering == Tampering.ABSENT_RELEASE_IGNORED;
-        return mixed ? FormatVersion.OLDEST : FormatVersion.NEWEST;
+        boolean isPrevious = tampering == Tampering.NONE && Math.floorMod(seed, 8) == 7;
+        return isPrevious ? FormatVersion.RELEASED : mixed ? FormatVersion.OLDEST : FormatVersion.NEWEST;
     }
 
     /** Returns the first seed that upgrades from a format version. */
