@@ -13,12 +13,14 @@ import io.covey.connection.spi.Credential;
 import io.covey.connection.spi.IsolatedPermissions;
 import io.covey.connection.spi.Permissions;
 import io.covey.protocol.topic.Namespace;
+import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.ReadScope;
 import io.covey.routing.Subscription;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -115,11 +117,31 @@ public final class AccessPreview implements AutoCloseable {
                     }
                     return session.subscriptions().stream()
                             .map(Subscription::filter)
-                            .anyMatch(filter -> {
-                                ReadScope allowed = before.readScope(filter);
-                                return !allowed.equals(ReadScope.union(allowed, after.readScope(filter)));
-                            });
+                            .anyMatch(filter -> exceeds(after.readScope(filter), before.readScope(filter)));
                 });
+    }
+
+    /**
+     * Returns whether the change would return topics that an earlier one has taken from a stored subscription. An offline
+     * session may have queued messages on them. Otherwise like {@link #ofSession}.
+     */
+    public CompletableFuture<Boolean> returnsTopics(
+            String clientId, @Nullable String owner, List<Subscription> subscriptions) {
+        return asOwner(clientId, owner, false, (client, changed) -> {
+            Permissions before = IsolatedPermissions.of(chain.access().simulate(client.subject, client.active));
+            Permissions after = IsolatedPermissions.of(nextAccess.simulate(changed, client.active));
+            return subscriptions.stream()
+                    .filter(each -> !TopicFilters.isShared(each.filter()))
+                    .anyMatch(each -> {
+                        ReadScope allowed = before.readScope(each.filter());
+                        return exceeds(Objects.requireNonNullElse(each.scope(), ReadScope.ALL), allowed)
+                                && exceeds(after.readScope(each.filter()), allowed);
+                    });
+        });
+    }
+
+    private static boolean exceeds(ReadScope scope, ReadScope allowed) {
+        return !allowed.equals(ReadScope.union(scope, allowed));
     }
 
     /**

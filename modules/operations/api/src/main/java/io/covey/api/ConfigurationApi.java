@@ -247,7 +247,14 @@ public final class ConfigurationApi {
             long sessions,
 
             @Doc("the first 1,000 of the sessions. Delete the session $withheld/ID to discard the messages of one")
-            List<String> clientIds) {}
+            List<String> clientIds,
+
+            @Doc(
+                    "the offline sessions that may have queued messages on such topics. Those are withheld only when the client connects")
+            long offlineSessions,
+
+            @Doc("one of the offline sessions") @OmitIfNull @Nullable
+            String offlineExample) {}
 
     /** An element of {@link ChangeEffect#examples}. */
     public record AffectedClient(

@@ -138,7 +138,11 @@ class ManagementApiTest {
                     .replace("{id}", delayed)
                     .replaceAll("\\{(user|role)}", "documented")
                     .substring("/api/v1".length());
-            get(1, real + "?" + samples.getOrDefault(path, ""));
+            if (path.endsWith("{clientId}/owner")) { // only a client id without a session has one
+                assertThat(send(1, "GET", real, "").statusCode()).isEqualTo(404);
+            } else {
+                get(1, real + "?" + samples.getOrDefault(path, ""));
+            }
         });
         ask(1, "DELETE", "/delayed/" + delayed, "");
     }
@@ -163,9 +167,9 @@ class ManagementApiTest {
                 200 DELETE /roles/schema
                 200 POST /reload
                 200 POST /explain {"client": "nobody", "topic": "t", "payload": "1"}
-                200 PUT /sessions/prepared {"subscriptions": ["prepared/${clientid}"], "expirySeconds": 60}
-                409 PUT /sessions/prepared {"subscriptions": ["other"]}
-                200 POST /sessions/import {"file": "prepared", "defaults": {"subscriptions": ["t"]}}
+                200 PUT /sessions/prepared {"subscriptions": ["prepared/${clientid}"], "expirySeconds": 60, "user": "u"}
+                409 PUT /sessions/prepared {"subscriptions": ["other"], "firstUser": true}
+                200 POST /sessions/import {"file": "prepared", "defaults": {"subscriptions": ["t"], "user": "u"}}
                 200 DELETE /sessions/prepared
                 200 DELETE /sessions?match=nobody
                 200 DELETE /sessions/nobody?dryRun=true
@@ -188,6 +192,8 @@ class ManagementApiTest {
                 404 GET /sinks/none
                 200 PUT /groups/copy {"filter": "copy/jobs", "max-deliveries": 3}
                 200 GET /groups/copy
+                200 PUT /groups/copy/owner {"user": "u"}
+                404 GET /groups/none/owner
                 200 GET /groups/copy/dead-letters
                 200 POST /groups/copy/dead-letters/replay
                 200 DELETE /groups/copy/dead-letters

@@ -56,6 +56,9 @@ public final class RolesCommand extends AdminCommand {
         if (rules.isEmpty() == (action == Action.SET)) {
             throw new ConfigurationException("the action set requires --rule, and no other action takes it");
         }
+        if (action != Action.SET) {
+            preview.requireNoDiscard("the action set");
+        }
         if (action == Action.LIST) {
             preview.requireUnused("the action set or delete");
             ApiResponse<RoleList> roles = client().send(UsersApi.LIST_ROLES);

@@ -182,6 +182,9 @@ public final class UsersCommand extends AdminCommand {
         if (prune && action != Action.IMPORT) {
             throw new ConfigurationException("--prune requires the action import");
         }
+        if (action != Action.CHANGE) {
+            preview.requireNoDiscard("the action change");
+        }
         if (action != Action.IMPORT && action != Action.CHANGE && action != Action.DELETE) {
             preview.requireUnused("the action import, change or delete");
         }
@@ -312,7 +315,7 @@ public final class UsersCommand extends AdminCommand {
         ChangePreview.Change save =
                 () -> reportSaved(client().send(UsersApi.SAVE, new UserUpdate(user, fields)), "saved the user " + user);
         // A script that changes thousands of users would otherwise examine all clients for each of them.
-        return preview.isAwaited()
+        return preview.isNeeded()
                 ? preview.run(
                         client(),
                         json(),

@@ -56,9 +56,19 @@ public final class ChangePreview {
         if (dryRun || yes) {
             throw new ConfigurationException("--dry-run and --yes require " + expected);
         }
+        requireNoDiscard(expected);
+    }
+
+    /** Rejects {@code --discard-withheld} for an action whose preview does not report withheld messages. */
+    public void requireNoDiscard(String expected) {
         if (discardWithheld) {
             throw new ConfigurationException("--discard-withheld requires " + expected);
         }
+    }
+
+    /** Returns whether the change depends on a complete preview. */
+    public boolean isNeeded() {
+        return isAwaited() || discardWithheld;
     }
 
     public boolean isDryRun() {
@@ -85,7 +95,7 @@ public final class ChangePreview {
     public int run(
             ManagementClient client, boolean json, ProposedChange proposed, List<String> notEvaluated, Change change)
             throws InterruptedException {
-        boolean isNeeded = isAwaited() || discardWithheld;
+        boolean isNeeded = isNeeded();
         PreviewRequest request =
                 new PreviewRequest(isNeeded ? ConfigurationApi.PREVIEW_SECONDS_MAX : SCRIPT_SECONDS, proposed);
         ApiResponse<ChangeEffect> response;
@@ -132,11 +142,11 @@ public final class ChangePreview {
                 ;
                 effect = client.send(ConfigurationApi.PREVIEW, request).value()) {
             Release release = effect.release();
-            if (release == null && effect.timedOut()) {
+            List<String> clientIds = release == null ? List.of() : release.clientIds();
+            if (clientIds.isEmpty() && effect.timedOut()) {
                 throw new ConfigurationException(
                         "--discard-withheld: not all sessions could be examined, so the change was not made; retry");
             }
-            List<String> clientIds = release == null ? List.of() : release.clientIds();
             for (String clientId : clientIds) {
                 var deletion =
                         new SessionsApi.SessionDeletion(SessionKind.withheldFrom(clientId), Confirmation.NONE, false);
@@ -148,9 +158,15 @@ public final class ChangePreview {
             if (!clientIds.isEmpty()) {
                 System.err.println("covey: discarded the withheld messages of " + count(clientIds.size(), "session"));
             }
-            if (release == null || (release.sessions() == clientIds.size() && !effect.timedOut())) {
-                return change.make();
+            if (release != null && (release.sessions() > clientIds.size() || effect.timedOut())) {
+                continue;
             }
+            if (release != null && release.offlineSessions() > 0) {
+                throw new ConfigurationException("--discard-withheld: the change was not made, because offline sessions"
+                        + " have not withheld their messages yet; remove those with `covey recall --filter FILTER"
+                        + " --sessions PATTERN`, and repeat the change without --discard-withheld");
+            }
+            return change.make();
         }
     }
 
@@ -259,11 +275,16 @@ public final class ChangePreview {
                 .limit(EXAMPLES_MAX)
                 .forEach(each -> lines.add(printable("  " + each.clientId() + ": " + describe(each))));
         Release release = effect.release();
-        if (release != null) {
+        if (release != null && release.sessions() > 0) {
             lines.add("up to " + count(release.messages(), "withheld message") + " of "
                     + count(release.sessions(), "session") + ", such as "
                     + printable(release.clientIds().getFirst())
                     + ", would be delivered unless --discard-withheld is given");
+        }
+        if (release != null && release.offlineExample() != null) {
+            lines.add(count(release.offlineSessions(), "offline session") + ", such as "
+                    + printable(release.offlineExample())
+                    + ", would get any queued messages on topics that are denied now");
         }
         if (effect.timedOut()) {
             lines.add("not all clients could be examined in time, so more may be affected");

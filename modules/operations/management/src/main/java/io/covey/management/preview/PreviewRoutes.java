@@ -186,7 +186,7 @@ public final class PreviewRoutes implements Routes {
                                             }),
                                     examineConnections(context, proposal, deadlineNanos, tally),
                                     withQueues
-                                            ? examineQueues(context, proposal, deadlineNanos, tally)
+                                            ? examineQueues(context, proposal, release, deadlineNanos, tally)
                                             : Future.succeededFuture())
                             .onComplete(done -> proposal.close())
                             .map(done -> new Findings(
@@ -236,12 +236,13 @@ public final class PreviewRoutes implements Routes {
         return untilDeadline(context, visited, deadlineNanos, tally);
     }
 
-    private Future<?> examineQueues(Context context, Proposal proposal, long deadlineNanos, Tally tally) {
+    private Future<?> examineQueues(
+            Context context, Proposal proposal, @Nullable ReleaseScan release, long deadlineNanos, Tally tally) {
         BucketLimits before = limits.apply(proposal.before()).forTrimming();
         BucketLimits after = limits.apply(proposal.after().applicable()).forTrimming();
         boolean lowers =
                 after.queueMessagesMax() < before.queueMessagesMax() || after.queueBytesMax() < before.queueBytesMax();
-        if (!lowers && !proposal.mayDeny()) {
+        if (!lowers && !proposal.mayDeny() && release == null) {
             return Future.succeededFuture();
         }
         Node node = broker.serving();
@@ -254,6 +255,7 @@ public final class PreviewRoutes implements Routes {
                         context,
                         node,
                         proposal.mayDeny() ? proposal.access() : null,
+                        release,
                         lowers ? after : null,
                         deadlineNanos,
                         tally)

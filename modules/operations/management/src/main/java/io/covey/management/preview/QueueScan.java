@@ -27,6 +27,7 @@ final class QueueScan {
     private final Context context;
     private final Node node;
     private final @Nullable AccessPreview access;
+    private final @Nullable ReleaseScan release;
     private final @Nullable BucketLimits lowered;
     private final long deadlineNanos;
     private final Tally tally;
@@ -34,18 +35,21 @@ final class QueueScan {
 
     /**
      * @param access null if the change denies no subscription
+     * @param release null if the change grants no topic
      * @param lowered the limits to which the queues would be trimmed, or null if they are not lower
      */
     QueueScan(
             Context context,
             Node node,
             @Nullable AccessPreview access,
+            @Nullable ReleaseScan release,
             @Nullable BucketLimits lowered,
             long deadlineNanos,
             Tally tally) {
         this.context = context;
         this.node = node;
         this.access = access;
+        this.release = release;
         this.lowered = lowered;
         this.deadlineNanos = deadlineNanos;
         this.tally = tally;
@@ -94,7 +98,7 @@ final class QueueScan {
     private Future<?> examine(SessionSummary session) {
         String clientId = session.clientId();
         SessionKind kind = SessionKind.of(clientId);
-        if (access == null || kind != SessionKind.CLIENT) {
+        if ((access == null && release == null) || kind != SessionKind.CLIENT) {
             if (kind.isEvictable()) {
                 countExcess(session);
             }
@@ -107,15 +111,30 @@ final class QueueScan {
                 return Future.failedFuture("the partition did not respond");
             }
             Result.SessionDescription details = found.session();
-            if (details != null && !access.knowsUser(details.user(), details.prepared())) {
-                tally.addUnknownUser();
+            if (details == null) {
+                return Future.succeededFuture();
             }
-            return details == null
-                    ? Future.succeededFuture()
-                    : Future.fromCompletionStage(
-                                    access.ofSession(clientId, details.user(), details.subscriptions()), context)
-                            .onSuccess(loss -> count(session, loss));
+            boolean isUnchecked = !session.connected()
+                    && details.queue().messages() > details.queue().withheld();
+            return Future.all(
+                    examineLoss(session, details),
+                    release != null && isUnchecked
+                            ? release.examineOffline(clientId, details)
+                            : Future.succeededFuture());
         });
+    }
+
+    private Future<?> examineLoss(SessionSummary session, Result.SessionDescription details) {
+        if (access == null) {
+            countExcess(session);
+            return Future.succeededFuture();
+        }
+        if (!access.knowsUser(details.user(), details.prepared())) {
+            tally.addUnknownUser();
+        }
+        return Future.fromCompletionStage(
+                        access.ofSession(session.clientId(), details.user(), details.subscriptions()), context)
+                .onSuccess(loss -> count(session, loss));
     }
 
     private void count(SessionSummary session, AccessPreview.Loss loss) {

@@ -23,6 +23,8 @@ final class ReleaseScan {
     private final List<String> clientIds = new ArrayList<>();
     private long messages;
     private long sessions;
+    private long offlineSessions;
+    private @Nullable String offlineExample;
 
     ReleaseScan(Context context, Node node, AccessPreview access, long deadlineNanos) {
         this.context = context;
@@ -36,10 +38,24 @@ final class ReleaseScan {
         return read(0, 0);
     }
 
+    /** Examines an offline session with queued messages, which no connection has checked yet. */
+    Future<?> examineOffline(String clientId, Result.SessionDescription session) {
+        return Future.fromCompletionStage(
+                        access.returnsTopics(clientId, session.user(), session.subscriptions()), context)
+                .onSuccess(returns -> {
+                    if (returns) {
+                        offlineSessions++;
+                        offlineExample = offlineExample == null ? clientId : offlineExample;
+                    }
+                });
+    }
+
     /** Returns what has been found so far, or null for nothing. */
     @Nullable
     Release found() {
-        return sessions == 0 ? null : new Release(messages, sessions, List.copyOf(clientIds));
+        return sessions + offlineSessions == 0
+                ? null
+                : new Release(messages, sessions, List.copyOf(clientIds), offlineSessions, offlineExample);
     }
 
     private Future<Void> read(int partition, long after) {

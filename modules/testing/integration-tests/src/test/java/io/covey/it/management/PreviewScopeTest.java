@@ -52,8 +52,11 @@ class PreviewScopeTest {
             assertThat(covey(nodes, 0, "configuration", "access.rules=allow all day", "--dry-run"))
                     .contains("up to 1 queued message of 1 session");
 
-            JsonObject prepared =
-                    JsonObject.of("file", "prepared", "defaults", JsonObject.of("subscriptions", JsonArray.of("day")));
+            JsonObject prepared = JsonObject.of(
+                    "file",
+                    "prepared",
+                    "defaults",
+                    JsonObject.of("subscriptions", JsonArray.of("day"), "firstUser", true));
             nodes.node(0).post("/api/v1/sessions/import", prepared.encode());
             probe.client("shop").publish("day", "x", 1);
 

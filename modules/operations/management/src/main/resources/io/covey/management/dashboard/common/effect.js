@@ -7,7 +7,7 @@ import {Missing, Notice, Said} from './parts.js';
 /**
  * @typedef {{clientId: string, effect: string, detail: string}} AffectedClient
  * @typedef {{disconnected: number, denied: number, droppedMessages: number, queues: number, examples: AffectedClient[],
- *     release?: {messages: number, sessions: number}, complete: boolean, timedOut: boolean, unknownUsers: number, notEvaluated: string[], warnings: string[],
+ *     release?: {messages: number, sessions: number, offlineSessions: number}, complete: boolean, timedOut: boolean, unknownUsers: number, notEvaluated: string[], warnings: string[],
  *     failed: {node: string, error: string}[], nodes: {node: string, changed: string[], restartRequired: string[]}[], missing: object}} ChangeEffect
  */
 
@@ -49,7 +49,8 @@ function Effect({effect}) {
       ${disconnected > 0 && html`<div>${t('effect.disconnected', {n: disconnected})}</div>`}
       ${denied > 0 && html`<div>${t('effect.denied', {n: denied})}</div>`}
       ${droppedMessages > 0 && html`<div>${t('effect.dropped', {n: droppedMessages, queues})}</div>`}
-      ${release && html`<div>${t('effect.release', {n: release.messages, sessions: release.sessions})}</div>`}
+      ${release && release.sessions > 0 && html`<div>${t('effect.release', {n: release.messages, sessions: release.sessions})}</div>`}
+      ${release && release.offlineSessions > 0 && html`<div>${t('effect.releaseOffline', {n: release.offlineSessions})}</div>`}
       ${effect.timedOut && html`<div>${t('effect.incomplete')}</div>`}
       ${effect.unknownUsers > 0 && html`<div>${t('effect.unknownUsers', {n: effect.unknownUsers})}</div>`}
       ${notEvaluated.length > 0 && html`<div>${t('effect.notEvaluated', {keys: notEvaluated.join(', ')})}</div>`}
