@@ -214,7 +214,8 @@ public final class Node {
     /** Sets the ACL for due wills and delayed messages, and for stored subscriptions. Call it before {@link #start}. */
     public void authorizeDueMessages(DueMessageAuthorizer authorizer) {
         shards.forEach(shard -> shard.admission.authorizeDueMessages(authorizer));
-        scopeSweep = shards.get(operatorShard()).scopeSweep(authorizer);
+        // After an upgrade, the scan of the connections stores their scopes and reserves their client ids.
+        scopeSweep = shards.get(operatorShard()).scopeSweep(authorizer, this::disconnectRevoked);
     }
 
     /** Lets the stored subscriptions queue the topics that the ACL allows now; see {@link ScopeSweep}. Thread-safe. */

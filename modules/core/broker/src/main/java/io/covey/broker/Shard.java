@@ -465,8 +465,8 @@ final class Shard implements ShardLifecycle {
         return new OperatorChanges(loop, clock, status, limits, lanes, retainedReads, moves, clients(), tenants);
     }
 
-    ScopeSweep scopeSweep(DueMessageAuthorizer authorizer) {
-        return new ScopeSweep(loop, status, lanes, queries(), authorizer);
+    ScopeSweep scopeSweep(DueMessageAuthorizer authorizer, Runnable upgraded) {
+        return new ScopeSweep(loop, status, lanes, queries(), authorizer, upgraded);
     }
 
     private BucketQueries queries() {

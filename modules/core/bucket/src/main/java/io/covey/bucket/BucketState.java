@@ -502,7 +502,6 @@ public final class BucketState {
         delayed.requestRelease();
         retained.dropExpired(nowMillis, TICK_RECORDS_MAX);
         sessions.lastConnections().expire(nowMillis, TICK_RECORDS_MAX);
-        sessions.reservedIds().evictExcess();
         appendOrigins.drop(nowMillis, TICK_RECORDS_MAX);
         retainOrigins.drop(nowMillis, TICK_RECORDS_MAX);
         checkPublishers(nowMillis);

@@ -127,7 +127,7 @@ public final class RandomCommands {
                         .withSubject(user)))
                 .toList();
         return switch (random.nextInt(6)) {
-            case 0 -> new AccessCommand.ReserveClientId(clientId, user);
+            case 0 -> new AccessCommand.ReserveClientId(clientId, user, random.nextInt(400));
             case 1 -> new AccessCommand.BindGroup("$share/owned/a", user, random.nextBoolean());
             case 2 -> new AccessCommand.SettleEndedGroups(nowMillis, List.of("$share/owned/a"), List.of());
             case 3 -> new AccessCommand.ListRestricted(0, random.nextBoolean());

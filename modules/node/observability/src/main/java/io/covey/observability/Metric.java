@@ -665,7 +665,7 @@ public enum Metric {
             Kind.GAUGE,
             "mqtt_reserved_client_ids_evicted",
             "reservations of client ids without a session that the owned partitions have evicted for lack of memory",
-            "Growing: one user connects with very many client ids. Give its clients fixed ids, or a user each."),
+            "Growing: clients connect with random ids, or a very large fleet shares one user. Give them fixed ids, and a user each."),
     STUCK_SESSIONS(
             Kind.GAUGE,
             "mqtt_stuck_sessions",

@@ -350,7 +350,7 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
     }
 
     private void onChange(Set<RecordKind> kinds) {
-        if (kinds.contains(RecordKind.USER)) {
+        if (kinds.contains(RecordKind.USER) || kinds.contains(RecordKind.ROLE)) {
             users.onChange();
         }
         if (kinds.contains(RecordKind.TOKEN)) {
@@ -497,6 +497,11 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
                 active.offer(name, stored, password);
             }
         }
+    }
+
+    @Override
+    public boolean hasClientIdRules() {
+        return users.hasClientIdRules();
     }
 
     @Override

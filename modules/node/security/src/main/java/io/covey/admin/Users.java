@@ -27,6 +27,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,7 @@ public final class Users {
     private final AdminStore store;
     private final UserRecords records;
     private volatile boolean hasScram;
+    private volatile boolean hasClientIdRules;
 
     /**
      * A user as an operator sees it.
@@ -116,6 +118,16 @@ public final class Users {
 
     void onChange() {
         hasScram = store.records(RecordKind.USER).values().stream().anyMatch(Users::isScram);
+        hasClientIdRules = Stream.of(RecordKind.ROLE, RecordKind.USER)
+                .flatMap(kind -> store.records(kind).values().stream())
+                .filter(record -> mentions(record, "%c") || mentions(record, "${clientid}"))
+                .flatMap(record -> texts(RecordCache.json(record), RULES).stream())
+                .anyMatch(rule -> rule.contains("%c") || rule.contains("${clientid}"));
+    }
+
+    /** Returns whether a role, or a user that every node caches, has a rule with the placeholder for the client id. */
+    boolean hasClientIdRules() {
+        return hasClientIdRules;
     }
 
     static boolean isScram(Message record) {

@@ -456,6 +456,11 @@ final class ClientAdmission {
         }
 
         @Override
+        public boolean reservesClientId() {
+            return accounts.hasClientIdRules();
+        }
+
+        @Override
         public boolean ownsByAttribute() {
             return sessionNames.size() > 1 && sessionNames.get(0).startsWith(OwnerNames.ATTRIBUTE);
         }

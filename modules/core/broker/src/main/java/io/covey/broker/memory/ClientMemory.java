@@ -74,6 +74,11 @@ public final class ClientMemory {
         this.client = client;
     }
 
+    /** Returns the node's {@code mqtt.memory-limit}. */
+    public long nodeLimit() {
+        return shard.account().limit();
+    }
+
     /** Returns whether the node has memory for a CONNECT. One that may resume a session needs it only for a large Will. */
     public boolean admitsConnect(boolean mayResume, long willBytes) {
         NodeAccount account = shard.account();

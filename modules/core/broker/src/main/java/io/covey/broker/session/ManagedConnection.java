@@ -29,7 +29,11 @@ record ManagedConnection(
                 view,
                 output.listener(),
                 output.remoteAddress(),
-                session.persistent() ? List.of() : receiver.subscriptions.list(),
+                session.persistent()
+                        ? List.of()
+                        : receiver.subscriptions.list().stream()
+                                .map(each -> each.withScope(null))
+                                .toList(),
                 effects.drops(),
                 receiver.progress.sentAtMillis(),
                 receiver.progress.stuck());

@@ -49,6 +49,9 @@ public final class SessionOpener {
     /** Further CONNECTs of one client id do not wait for a confirmation, so that the lane bounds them. */
     private static final int SUCCESSORS_MAX = 256;
 
+    /** Reserved client ids may take this fraction of a node's memory limit. */
+    private static final int RESERVED_IDS_DIVISOR = 8;
+
     private final ShardConnection client;
     private final ShardAddress self;
     private final EventLoop loop;
@@ -432,9 +435,14 @@ public final class SessionOpener {
                 && !sessionUser.equals(Command.OpenSession.ANONYMOUS)
                 && client.hasLastingId()
                 && status.hasFormat(FormatVersion.RESERVED_CLIENT_IDS)
-                && permissions.dependsOnClientId()) {
+                && (credential.reservesClientId() || permissions.dependsOnClientId())) {
             hasReservedId = true;
-            client.lane().submit(new AccessCommand.ReserveClientId(client.clientId(), sessionUser), true, result -> {});
+            long bytesMax = client.memory().nodeLimit() / RESERVED_IDS_DIVISOR / lanes.count();
+            client.lane()
+                    .submit(
+                            new AccessCommand.ReserveClientId(client.clientId(), sessionUser, bytesMax),
+                            true,
+                            result -> {});
         }
     }
 

@@ -94,7 +94,7 @@ public final class ConnectionSubscriptions {
         }
     }
 
-    /** Returns whether a topic matches only subscriptions that were not allowed it when this connection got them. */
+    /** Returns whether a topic matches only subscriptions that were never allowed it, as far as this connection knows. */
     public boolean wasNeverAllowed(String topic) {
         boolean excluded = false;
         for (Subscription each : list()) {

@@ -9,21 +9,23 @@ import io.covey.routing.ReadScope;
 import io.covey.routing.Subscription;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Derives the {@link ReadScope}s of a connection's subscriptions from its permissions (ADR 0047). */
 final class ScopeChecks {
     private final ShardStatus status;
+    private final BiConsumer<SubscribingClient, Subscription> replace;
 
-    ScopeChecks(ShardStatus status) {
+    /** @param replace updates the shard's copy of a subscription */
+    ScopeChecks(ShardStatus status, BiConsumer<SubscribingClient, Subscription> replace) {
+        this.replace = replace;
         this.status = status;
     }
 
     private boolean appliesTo(SubscribingClient connection) {
-        return connection.permissions() != Permissions.ALL
-                && (!connection.persistent() || status.hasFormat(FormatVersion.READ_SCOPES));
+        return connection.permissions() != Permissions.ALL && status.hasFormat(FormatVersion.READ_SCOPES);
     }
 
     /** Returns the requested subscriptions with the topics that the ACL allows now. */
@@ -48,6 +50,7 @@ final class ScopeChecks {
         }
         List<Subscription> changed = widened(stored, each -> scopeOf(connection, each));
         if (!changed.isEmpty()) {
+            changed.forEach(each -> replace.accept(connection, each));
             connection
                     .session()
                     .lane()
@@ -59,7 +62,7 @@ final class ScopeChecks {
     }
 
     /**
-     * Returns those of the subscriptions whose scope changes, each with its current scope.
+     * Returns those of the subscriptions whose scope changes, each with its wider scope.
      *
      * @param current returns what the ACL allows now, or null if that is unknown
      */
@@ -68,8 +71,12 @@ final class ScopeChecks {
         for (Subscription each : stored) {
             if ((each.scope() == null || each.isPartial()) && !TopicFilters.isShared(each.filter())) {
                 ReadScope now = current.apply(each);
-                if (now != null && !Objects.equals(ReadScope.union(each.scope(), now), each.scope())) {
-                    changed.add(each.withScope(now));
+                ReadScope wider = ReadScope.union(each.scope(), now);
+                // An unchecked subscription that may read nothing has lost its topics, so it keeps them all for now.
+                if (wider != null
+                        && !wider.equals(each.scope())
+                        && (each.scope() != null || !wider.grants().isEmpty())) {
+                    changed.add(each.withScope(wider));
                 }
             }
         }

@@ -32,6 +32,7 @@ public final class ScopeSweep {
     private final Lanes lanes;
     private final BucketQueries queries;
     private final DueMessageAuthorizer authorizer;
+    private final Runnable upgraded;
 
     private final BitSet running = new BitSet();
     /** The partitions that need a pass from their start. */
@@ -39,10 +40,18 @@ public final class ScopeSweep {
 
     private final List<LongConsumer> waiting = new ArrayList<>();
     private boolean awaitsStart;
+    private boolean awaitsUpgrade;
     private long widenedSessions;
 
+    /** @param upgraded runs when the format version has risen to {@link FormatVersion#READ_SCOPES} */
     public ScopeSweep(
-            EventLoop loop, ShardStatus status, Lanes lanes, BucketQueries queries, DueMessageAuthorizer authorizer) {
+            EventLoop loop,
+            ShardStatus status,
+            Lanes lanes,
+            BucketQueries queries,
+            DueMessageAuthorizer authorizer,
+            Runnable upgraded) {
+        this.upgraded = upgraded;
         this.loop = loop;
         this.status = status;
         this.lanes = lanes;
@@ -75,6 +84,10 @@ public final class ScopeSweep {
         }
         if (!status.hasFormat(FormatVersion.READ_SCOPES)) {
             due.clear();
+            if (!awaitsUpgrade) {
+                awaitsUpgrade = true;
+                awaitUpgrade();
+            }
         }
         for (int partition : due.stream().filter(each -> !running.get(each)).toArray()) {
             running.set(partition);
@@ -88,6 +101,14 @@ public final class ScopeSweep {
                 done.accept(widenedSessions);
                 widenedSessions = 0;
             }
+        }
+    }
+
+    private void awaitUpgrade() {
+        if (status.hasFormat(FormatVersion.READ_SCOPES)) {
+            upgraded.run();
+        } else if (!status.isOver()) {
+            loop.schedule(START_POLL_MICROS, this::awaitUpgrade);
         }
     }
 

@@ -67,7 +67,7 @@ public final class ShardSubscriptions {
         this.self = self;
         this.loop = loop;
         this.status = status;
-        this.scopes = new ScopeChecks(status);
+        this.scopes = new ScopeChecks(status, this::replaceScope);
         this.announcer = announcer;
         this.events = events;
         this.subscriptions = subscriptions;
@@ -159,6 +159,13 @@ public final class ShardSubscriptions {
             }
         }
         return existed;
+    }
+
+    private void replaceScope(SubscribingClient connection, Subscription changed) {
+        Subscription present = subscription(connection, changed.filter());
+        if (present != null) {
+            add(connection, present.withScope(changed.scope()));
+        }
     }
 
     private long scopeBytes(Receiver connection, String filter) {

@@ -59,6 +59,9 @@ class ReadScopesTest {
 
         @Override
         public ReadScope readScope(String filter) {
+            if (denied.contains("plant/open") && denied.contains("plant/secret")) {
+                return ReadScope.of(List.of());
+            }
             return denied.isEmpty() ? ReadScope.ALL : ReadScope.of(List.of(new ReadScope.Grant(filter, denied)));
         }
 
@@ -82,7 +85,7 @@ class ReadScopesTest {
         if (cluster.nodes.isEmpty()) {
             cluster.with((connect, peer, answer) ->
                     answer.accept(AuthenticationStep.success(acl).identifiedBy(acl, null)));
-            cluster.start(1, 2);
+            cluster.start(1, 2).node.authorizeDueMessages(acl);
         }
         return cluster.nodes.values().iterator().next();
     }
@@ -111,7 +114,6 @@ class ReadScopesTest {
     private long deny(String... topics) {
         denied = List.of(topics);
         List<Long> widened = new ArrayList<>();
-        node().node.authorizeDueMessages(acl);
         node().node.widenScopes(widened::add);
         cluster.time.pass(100);
         return widened.getFirst();
@@ -187,6 +189,7 @@ class ReadScopesTest {
         IntStream.range(0, 1_000).forEach(i -> subscribed("device" + i).disconnect());
         publish("1");
         cluster = cluster.restoredTo(1);
+        node().node.authorizeDueMessages(acl);
 
         assertThat(deny("plant/other")).isEqualTo(1_000);
         assertThat(cluster.buckets.commands(AccessCommand.ListRestricted.class)).hasSizeGreaterThan(1);
@@ -209,5 +212,40 @@ class ReadScopesTest {
 
         assertThat(reader.payloads()).containsExactly("open1");
         assertThat(queues().messages()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theFirstMistakeAfterAnUpgradeLosesNothing(boolean offline) {
+        cluster.atFormat(FormatVersion.READ_SCOPES - 1);
+        TestClient reader = subscribed("reader");
+        if (offline) {
+            reader.disconnect();
+        }
+        deny();
+        cluster.atFormat(FormatVersion.READ_SCOPES);
+        cluster.time.pass(1_000);
+
+        deny(offline ? new String[] {"plant/open", "plant/secret"} : new String[] {"plant/open"});
+        node().node.disconnectRevoked();
+        reader = offline ? resume("reader") : reader;
+        publish("1");
+        deny();
+        cluster.time.pass(2_000);
+
+        assertThat(reader.payloads()).containsExactlyInAnyOrder("secret1", "open1");
+    }
+
+    @Test
+    void aScanOfTheConnectionsStoresAGrantOnce() {
+        subscribed("reader");
+        denied = List.of("plant/other");
+
+        for (int i = 0; i < 3; i++) {
+            node().node.disconnectRevoked();
+            cluster.time.pass(100);
+        }
+
+        assertThat(cluster.buckets.commands(AccessCommand.WidenScopes.class)).hasSize(1);
     }
 }

@@ -13,8 +13,10 @@ public sealed interface AccessCommand extends Command.AccessBase {
     /**
      * Keeps a client id for the owner of its session after the session has ended, if that owner is {@code user}. It lasts
      * until a connection of the client closes without having sent it. Returns {@link Result.Done}.
+     *
+     * @param bytesMax the limit for all reserved ids of the bucket
      */
-    record ReserveClientId(String clientId, String user) implements AccessCommand {
+    record ReserveClientId(String clientId, String user, long bytesMax) implements AccessCommand {
         @Override
         public CommandType type() {
             return CommandType.RESERVE_CLIENT_ID;
@@ -27,11 +29,11 @@ public sealed interface AccessCommand extends Command.AccessBase {
 
         @Override
         public void write(ByteWriter out) {
-            out.string(clientId).string(user);
+            out.string(clientId).string(user).varLong(bytesMax);
         }
 
         static ReserveClientId read(ByteReader in) {
-            return new ReserveClientId(in.string(), in.string());
+            return new ReserveClientId(in.string(), in.string(), in.varLong());
         }
     }
 

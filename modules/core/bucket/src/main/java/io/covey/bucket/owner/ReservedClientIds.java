@@ -1,7 +1,6 @@
 package io.covey.bucket.owner;
 
 import io.covey.bucket.memory.MemoryAccount;
-import io.covey.bucket.model.MemoryShare;
 import io.covey.bucket.model.Partitions;
 import io.covey.bucket.queue.FragmentSection;
 import io.covey.bucket.seen.RecordBlocks;
@@ -10,8 +9,6 @@ import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
 import io.covey.protocol.topic.Namespace;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
@@ -23,31 +20,37 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The owners of the client ids that have no session. They never expire, because an id may grant access to retained
- * messages. Clients that choose a random id for each connection would fill the memory, so beyond a limit, the user with the
- * most ids loses old ones. No other user can thus evict a device's id [ownership].
+ * messages. Clients that choose a random id for each connection would fill the memory, so a user with more than its share
+ * loses its own old ids. One user therefore cannot evict those of others [ownership]. If many users reach the limit
+ * together, the oldest ids of all are evicted.
  */
 public final class ReservedClientIds {
-    /** The ids may take this fraction of the bucket's limit. */
-    private static final int BUCKET_DIVISOR = 128;
+    /** One user may take this fraction of the limit. */
+    private static final int USER_DIVISOR = 4;
 
     /** Ids are counted by a hash of their owner, because a counter for each user would take more than the ids. */
     private static final int COUNTERS = 1_024;
 
-    /** A user keeps at least this many ids in a bucket. */
+    /** A user who shares its counter with another keeps at least this many ids in a bucket. */
     private static final int USER_IDS_MIN = 16;
 
-    /** A counter below this multiple of the average stands for many users with few ids each. */
-    private static final int AVERAGE_FACTOR = 4;
+    /** The size of a record without its client id and owner. */
+    private static final int RECORD_BYTES = 16;
+
+    /** The most ids that one new id evicts, so that a lower limit is reached in small steps. */
+    private static final int EVICTED_MAX = 32;
 
     /** The most records that one eviction reads. */
     private static final int SCANNED_MAX = 1_024;
 
     private final MemoryAccount memoryAccount;
     private final RecordBlocks records = new RecordBlocks(packed -> new ByteReader(packed).varLong());
-    /** Allocated with the first id. */
-    private int[] counters = {};
+    /** The bytes of the ids. Allocated with the first one. */
+    private long[] counters = {};
 
     private int size;
+    /** The limit of the latest reservation, or 0 if none is known. */
+    private long bytesMax;
     /** The client id at which the next eviction starts. */
     private String evictFrom = "";
     /** Only for metrics, so not included in snapshots. */
@@ -75,6 +78,10 @@ public final class ReservedClientIds {
             return Namespace.tenantOf(clientId) + "/" + owner;
         }
 
+        long bytes() {
+            return RECORD_BYTES + clientId.length() + owner.length();
+        }
+
         int counter() {
             return Math.floorMod(scopedOwner().hashCode(), COUNTERS);
         }
@@ -84,8 +91,13 @@ public final class ReservedClientIds {
         this.memoryAccount = memoryAccount;
     }
 
+    /** Returns whether a snapshot can omit this table. */
     public boolean isEmpty() {
-        return size == 0;
+        return size == 0 && bytesMax == 0 && evictFrom.isEmpty();
+    }
+
+    public void limit(long bytes) {
+        bytesMax = bytes;
     }
 
     /** Returns how many ids this replica has evicted. */
@@ -109,8 +121,14 @@ public final class ReservedClientIds {
 
     /** Reserves a client id that has no reservation. */
     public void add(String clientId, String owner, long nowMillis) {
-        add(new Reservation(clientId, nowMillis, owner));
-        evictExcess();
+        Reservation added = new Reservation(clientId, nowMillis, owner);
+        add(added);
+        if (bytesMax > 0 && counters[added.counter()] > bytesMax / USER_DIVISOR) {
+            evictOfUser(added.counter());
+        }
+        for (int i = 0; i < EVICTED_MAX && bytesMax > 0 && records.bytes() > bytesMax; i++) {
+            evict(records.oldest().clientId());
+        }
     }
 
     private void add(Reservation reservation) {
@@ -121,8 +139,8 @@ public final class ReservedClientIds {
     }
 
     private void count(Reservation reservation, int by) {
-        counters = counters.length == 0 ? new int[COUNTERS] : counters;
-        counters[reservation.counter()] += by;
+        counters = counters.length == 0 ? new long[COUNTERS] : counters;
+        counters[reservation.counter()] += by * reservation.bytes();
         size += by;
     }
 
@@ -135,44 +153,33 @@ public final class ReservedClientIds {
         }
         memoryAccount.add(records.bytes() - before);
         count(Reservation.of(clientId, packed), -1);
-        evictFrom = size == 0 ? "" : evictFrom; // a snapshot omits an empty table
         return true;
     }
 
-    /** Evicts some old ids of the user who has the most, if the ids exceed their limit or keep out sessions. */
-    public void evictExcess() {
-        if (size == 0
-                || (records.bytes() <= memoryAccount.limits().bucketBytesMax() / BUCKET_DIVISOR
-                        && !memoryAccount.limits().isExhausted(MemoryShare.SESSIONS))) {
-            return;
-        }
-        int most = Arrays.stream(counters).max().orElseThrow();
-        if (most <= 2 * USER_IDS_MIN + AVERAGE_FACTOR * (size / COUNTERS)) {
-            return;
-        }
+    /** Evicts the oldest ids that a part of the table has of the largest user of a counter. */
+    private void evictOfUser(int counter) {
         Map<String, List<Reservation>> byOwner = new TreeMap<>();
         Iterator<RecordBlocks.Entry> entries = records.from(evictFrom);
         for (int scanned = 0; scanned < SCANNED_MAX && entries.hasNext(); scanned++) {
             Reservation each = Reservation.of(entries.next());
-            if (counters[each.counter()] > most / 2) {
+            if (each.counter() == counter) {
                 byOwner.computeIfAbsent(each.scopedOwner(), first -> new ArrayList<>())
                         .add(each);
             }
         }
         evictFrom = entries.hasNext() ? entries.next().clientId() : "";
-        if (!byOwner.isEmpty()) {
-            evictOldest(Collections.max(byOwner.values(), Comparator.comparingInt(List::size)));
-        }
-    }
-
-    private void evictOldest(List<Reservation> ofUser) {
+        List<Reservation> ofUser = byOwner.values().stream()
+                .max(Comparator.comparingInt(List::size))
+                .orElse(List.of());
         ofUser.stream()
                 .sorted(Comparator.comparingLong(Reservation::sinceMillis))
-                .limit(Math.clamp(ofUser.size() - USER_IDS_MIN, 0, 2 * USER_IDS_MIN))
-                .forEach(each -> {
-                    remove(each.clientId);
-                    evicted++;
-                });
+                .limit(Math.clamp(ofUser.size() - USER_IDS_MIN, 0, EVICTED_MAX))
+                .forEach(each -> evict(each.clientId));
+    }
+
+    private void evict(String clientId) {
+        remove(clientId);
+        evicted++;
     }
 
     /** Removes at most {@code max} ids of a tenant, and returns whether more may be left. */
@@ -190,11 +197,12 @@ public final class ReservedClientIds {
     }
 
     public void write(ByteWriter out) {
-        records.write(out.string(evictFrom));
+        records.write(out.string(evictFrom).varLong(bytesMax));
     }
 
     public void read(ByteReader in) {
         evictFrom = in.string();
+        bytesMax = in.varLong();
         records.read(in);
         memoryAccount.add(records.bytes());
         records.from("").forEachRemaining(entry -> count(Reservation.of(entry), 1));

@@ -62,7 +62,8 @@ public final class QueueProbe {
                 QueueSize::queue,
                 index.audiences().stream()
                         .filter(audience -> audience.key().subscriptions().stream()
-                                .anyMatch(subscription -> subscription.queues(query.qos())))
+                                .anyMatch(subscription ->
+                                        subscription.queues(query.qos()) && !subscription.excludes(query.topic())))
                         .sorted(Comparator.comparingLong(Audience::id))
                         .map(audience -> sizeOf(audience, nowMillis))));
         return new Result.QueueSizes(found);

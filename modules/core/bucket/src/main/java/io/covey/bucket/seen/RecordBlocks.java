@@ -140,6 +140,12 @@ public final class RecordBlocks {
         return byAge.first().oldestMillis;
     }
 
+    /** Returns the record with the earliest time. There must be one. */
+    public Entry oldest() {
+        return Collections.min(
+                decode(byAge.first().bytes), Comparator.comparingLong(entry -> timeOf.applyAsLong(entry.packed)));
+    }
+
     /** Removes and returns the record of the oldest disconnect. There must be one. */
     byte[] removeOldest() {
         List<Entry> entries = take(byAge.first());

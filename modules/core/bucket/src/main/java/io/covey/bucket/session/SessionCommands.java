@@ -114,6 +114,7 @@ public final class SessionCommands {
         SessionState session = sessions.find(reserve.clientId());
         if (session != null && reserve.user().equals(session.user())) {
             session.setIdClaim(SessionState.IdClaim.CONFIRMED);
+            sessions.reservedIds().limit(reserve.bytesMax());
         }
         return EmptyResults.DONE;
     }

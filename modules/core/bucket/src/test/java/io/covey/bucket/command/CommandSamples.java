@@ -404,7 +404,7 @@ final class CommandSamples extends Samples<Command> {
         add("scopes", new Command.Subscribe("c", 301, scoped));
         add(new AccessCommand.WidenScopes("c", 301, scoped));
         add(new AccessCommand.ListRestricted(301, true));
-        add(new AccessCommand.ReserveClientId("c", "u"));
+        add(new AccessCommand.ReserveClientId("c", "u", 301));
         add(new AccessCommand.FindReservation("c"));
         add(new AccessCommand.FindGroupOwner(GROUP));
         add(new AccessCommand.BindGroup(GROUP, "u", true));

@@ -9,7 +9,6 @@ import io.covey.bucket.command.AccessCommand;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
-import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.protocol.QoS;
 import java.util.List;
@@ -20,7 +19,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReservedClientIdsTest {
     private static final Result DENIED = new Result.BoundToOtherUser();
 
-    private TestBucket bucket = new TestBucket();
+    private static final int BYTES_MAX = 256 << 10;
+
+    private final TestBucket bucket = new TestBucket();
 
     private Result open(String clientId, String user, long expirySeconds) {
         return bucket.runQuietly(new Command.OpenSession(
@@ -30,7 +31,7 @@ class ReservedClientIdsTest {
     private void visit(String clientId, String user, long expirySeconds, boolean reserves) {
         long epoch = ((Result.SessionOpened) open(clientId, user, expirySeconds)).epoch();
         if (reserves) {
-            bucket.runQuietly(new AccessCommand.ReserveClientId(clientId, user));
+            bucket.runQuietly(new AccessCommand.ReserveClientId(clientId, user, BYTES_MAX));
         }
         bucket.closeQuietly(clientId, epoch);
     }
@@ -103,23 +104,34 @@ class ReservedClientIdsTest {
         assertThat(open("$tenants/acme2/door", "bob", 0)).isEqualTo(DENIED);
     }
 
-    @Test
-    void aUserWithRandomIdsStaysWithinTheLimitAndEvictsNoOtherUsersId() {
-        BucketLimits all = BucketLimits.DEFAULT;
-        bucket = new TestBucket(
-                new BucketLimits(all.queueMessagesMax(), all.queueBytesMax(), 4 << 20, all.prefetchMin()));
-        for (int i = 0; i < 300; i++) {
-            visit(i + "-door", "device" + i, 0, true);
-        }
-        for (int i = 0; i < 10_000; i++) {
+    private void visitWithRandomIds(int users, int idCharacters) {
+        for (int i = 0; i < 20_000; i++) {
             bucket.nowMillis++;
-            visit(Integer.toHexString(i * 0x9E3779B1), "web", 0, true);
+            visit(Integer.toHexString(i * 0x9E3779B1).repeat(idCharacters / 8), "web" + i % users, 0, true);
         }
         bucket.tick();
+    }
 
-        assertThat(bucket.owner.statistics().losses().reservedIds()).isGreaterThan(8_000);
-        for (int i = 0; i < 300; i++) {
-            assertThat(open(i + "-door", "web", 0)).isEqualTo(DENIED);
+    @ParameterizedTest
+    @ValueSource(ints = {8, 200})
+    void aUserWithRandomIdsEvictsOnlyItsOwn(int idCharacters) {
+        for (int i = 0; i < 2_000; i++) {
+            visit(i + "-door", i % 2 == 0 ? "fleet" : "device" + i, 0, true);
         }
+
+        visitWithRandomIds(1, idCharacters);
+
+        assertThat(bucket.owner.statistics().losses().reservedIds()).isGreaterThan(15_000);
+        for (int i = 0; i < 2_000; i++) {
+            assertThat(open(i + "-door", "web0", 0)).isEqualTo(DENIED);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {50, 2_000})
+    void manyUsersWithRandomIdsStayWithinTheLimit(int users) {
+        visitWithRandomIds(users, 24);
+
+        assertThat(bucket.owner.statistics().bytes()).isBetween(BYTES_MAX / 2L, BYTES_MAX + 4_096L);
     }
 }

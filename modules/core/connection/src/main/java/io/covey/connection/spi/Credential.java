@@ -42,6 +42,11 @@ public interface Credential {
         return false;
     }
 
+    /** Returns whether the rules of other users depend on the client id, so that they must not take this client's. */
+    default boolean reservesClientId() {
+        return false;
+    }
+
     /** Returns the client's other proven names. A session that is bound to one of them is the client's too. */
     default List<String> aliases() {
         return List.of();

@@ -119,6 +119,11 @@ public interface ClusterAccounts {
         return true;
     }
 
+    /** Returns whether the stored rules of any role or user have the placeholder for the client id. */
+    default boolean hasClientIdRules() {
+        return false;
+    }
+
     /** Returns whether any stored user can authenticate with SCRAM. */
     boolean hasScram();
 
