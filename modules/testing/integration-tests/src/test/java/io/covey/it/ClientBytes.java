@@ -10,7 +10,7 @@ import java.util.List;
 
 /** The packets of a client other than CONNECT, in one version of MQTT. Properties are left out before MQTT 5. */
 public record ClientBytes(Mqtt mqtt) {
-    static final byte[] PINGREQ = of(0xC0, 0);
+    public static final byte[] PINGREQ = of(0xC0, 0);
     static final byte[] DISCONNECT = of(0xE0, 0);
 
     private byte[] section(byte[]... properties) {

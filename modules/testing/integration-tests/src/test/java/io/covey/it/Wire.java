@@ -261,7 +261,7 @@ public final class Wire implements Closeable {
         return suback.code();
     }
 
-    Wire unsubscribe(String filter) throws IOException {
+    public Wire unsubscribe(String filter) throws IOException {
         int id = nextId();
         send(make.unsubscribe(id, filter));
         assertThat(answer(Packet.UNSUBACK).id()).isEqualTo(id);
