@@ -27,6 +27,7 @@ import io.covey.bucket.eviction.OfflineDropCounts;
 import io.covey.bucket.eviction.QueueEviction;
 import io.covey.bucket.eviction.SessionMaintenance;
 import io.covey.bucket.eviction.TenantMaintenance;
+import io.covey.bucket.eviction.UserLetterPurge;
 import io.covey.bucket.group.GroupTable;
 import io.covey.bucket.group.Groups;
 import io.covey.bucket.group.LegacyGroups;
@@ -424,6 +425,7 @@ public final class BucketState {
             case COUNT_TENANT_HISTORY -> tenants.countHistory((MaintenanceCommand.CountTenantHistory) command);
             case READ_TENANTS -> tenants.read((MaintenanceCommand.ReadTenants) command);
             case TRIM_TENANT -> tenants.trim((MaintenanceCommand.TrimTenant) command, nowMillis);
+            case PURGE_USER_LETTERS -> UserLetterPurge.apply((MaintenanceCommand.PurgeUserLetters) command, sessions);
             case PURGE_TENANT_LETTERS -> tenants.purge((MaintenanceCommand.PurgeTenantLetters) command, nowMillis);
             case DELETE_TENANT -> tenants.delete((MaintenanceCommand.DeleteTenant) command, nowMillis);
             case PIN_QUEUE -> spiller.pin((MaintenanceCommand.PinQueue) command, nowMillis);

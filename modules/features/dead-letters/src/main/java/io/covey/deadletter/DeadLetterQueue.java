@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -218,6 +219,39 @@ public final class DeadLetterQueue {
                     return delay(node.operatorLoop(), inPlace ? PURGE_POLL_MICROS : 1)
                             .thenCompose(due -> continuePurge(tenant, now, deadlineNanos));
                 });
+    }
+
+    /**
+     * Deletes some users' letters from the queue of invalid messages. Requires {@link FormatVersion#USER_DELETIONS}.
+     *
+     * @param purged receives the number of letters that each step has deleted, on any thread
+     * @return false if a replay, another purge or a failover has intervened, so that the caller must repeat it
+     */
+    public CompletableFuture<Boolean> purgeUsers(List<String> users, IntConsumer purged) {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        continueUserPurge(new MaintenanceCommand.PurgeUserLetters(users, 0, 0), purged, done);
+        return done;
+    }
+
+    private void continueUserPurge(
+            MaintenanceCommand.PurgeUserLetters purge, IntConsumer purged, CompletableFuture<Boolean> done) {
+        var unused = command(purge).whenComplete((result, failure) -> {
+            if (failure != null) {
+                done.completeExceptionally(failure);
+            } else if (result instanceof Result.UserLettersPurged step) {
+                purged.accept(step.purged());
+                if (step.remaining() == 0) {
+                    done.complete(true);
+                } else {
+                    continueUserPurge(
+                            new MaintenanceCommand.PurgeUserLetters(purge.users(), step.remaining(), step.epoch()),
+                            purged,
+                            done);
+                }
+            } else {
+                done.complete(false);
+            }
+        });
     }
 
     private static CompletableFuture<Boolean> delay(EventLoop loop, int micros) {

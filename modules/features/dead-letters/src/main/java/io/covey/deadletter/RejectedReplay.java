@@ -17,7 +17,8 @@ import java.util.Objects;
 
 /**
  * Publishes invalid or denied messages through the current validations, one at a time and exactly once. A denied one is
- * first authorized as its publisher. Those that are still rejected go to the end of the queue. Confined to the event loop of its port.
+ * first authorized as its publisher, and an invalid one is rejected while its user's deletion is incomplete. Those that
+ * are still rejected go to the end of the queue. Confined to the event loop of its port.
  */
 final class RejectedReplay extends SinkQueueReplay implements SinkPort.RepublishCallback {
     private static final int RECEIVE_MAXIMUM = 16;
@@ -49,9 +50,9 @@ final class RejectedReplay extends SinkQueueReplay implements SinkPort.Republish
         if (letter.message().isExpired(nowMillis)) { // [MQTT-3.3.2-5]
             expired++;
             published();
-        } else if (!authorizes) {
+        } else if (!authorizes && letter.identity().user().isEmpty()) {
             publish(letter);
-        } else if (letter.message().publishedAtMillis() > nowMillis + CLOCK_SKEW_MILLIS) {
+        } else if (authorizes && letter.message().publishedAtMillis() > nowMillis + CLOCK_SKEW_MILLIS) {
             invalid(0, "the delayed message is not due yet");
         } else {
             port.authorize(letter, decision -> decided(letter, decision));
@@ -64,7 +65,12 @@ final class RejectedReplay extends SinkQueueReplay implements SinkPort.Republish
         }
         switch (decision) {
             case ALLOWED -> publish(letter);
-            case DENIED -> invalid(0, "its publisher was still not authorized at the last replay");
+            case DENIED ->
+                invalid(
+                        0,
+                        authorizes
+                                ? "its publisher was still not authorized at the last replay"
+                                : "its user has been deleted");
             case UNAVAILABLE -> fail("the user or its rules could not be loaded");
         }
     }

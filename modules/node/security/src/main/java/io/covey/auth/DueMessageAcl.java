@@ -96,6 +96,15 @@ public final class DueMessageAcl implements DueMessageAuthorizer {
                         refused -> decided.accept(Decision.UNAVAILABLE));
     }
 
+    @Override
+    public void checkUser(String clientId, String user, Consumer<Decision> decided) {
+        ClientIdentity client = new ClientIdentity(clientId, user, "", Map.of());
+        chain.lookUp(client)
+                .then(
+                        () -> decided.accept(chain.isDeleted(client) ? Decision.DENIED : Decision.ALLOWED),
+                        refused -> decided.accept(Decision.UNAVAILABLE));
+    }
+
     private void decide(String listener, ClientIdentity client, Message message, Consumer<Decision> decided) {
         if (chain.isDeleted(client) || chain.isUnknown(client, listener) || !chain.mayUse(client, message.topic())) {
             decided.accept(Decision.DENIED);

@@ -7,6 +7,7 @@ import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.Result.SessionDescription;
+import io.covey.bucket.deadletter.MessageLetter;
 import io.covey.bucket.model.SessionKind;
 import io.covey.control.EventLoop;
 import java.util.function.Consumer;
@@ -59,6 +60,10 @@ public final class QueueMove {
     void begin() {
         if (SessionKind.isWithheld(request.to())) {
             report("messages cannot be moved to withheld ones; name a client as the target");
+            return;
+        }
+        if (MessageLetter.hasPublishers(request.from())) {
+            report("invalid and denied messages cannot be moved; replay them with covey dead-letters");
             return;
         }
         describeTarget(target -> {

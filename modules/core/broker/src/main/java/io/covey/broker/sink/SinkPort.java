@@ -156,19 +156,20 @@ public final class SinkPort {
                 confirmed);
     }
 
-    /** Authorizes the replay of a denied message as its publisher, with the current rules. */
+    /** Authorizes the replay of a denied message with the current rules, and of an invalid one unless its user is deleted. */
     public void authorize(MessageLetter letter, Consumer<DueMessageAuthorizer.Decision> decided) {
-        admission
-                .authorizer()
-                .authorizeReplay(
-                        letter.clientId(),
-                        letter.subject(),
-                        letter.message(),
-                        decision -> loop.submit(() -> {
-                            if (status.mayServe()) {
-                                decided.accept(decision);
-                            }
-                        }));
+        Consumer<DueMessageAuthorizer.Decision> onLoop = decision -> loop.submit(() -> {
+            if (status.mayServe()) {
+                decided.accept(decision);
+            }
+        });
+        if (letter.subject().isEmpty()) {
+            admission
+                    .authorizer()
+                    .checkUser(letter.clientId(), letter.identity().user(), onLoop);
+        } else {
+            admission.authorizer().authorizeReplay(letter.clientId(), letter.subject(), letter.message(), onLoop);
+        }
     }
 
     /** Appends a letter to a dead-letter queue. */

@@ -47,6 +47,16 @@ public interface DueMessageAuthorizer {
     }
 
     /**
+     * Decides about an invalid message, which the ACL has allowed before. It is denied only while its user is deleted.
+     *
+     * @param user the publisher's user without a tenant's prefix; not empty
+     * @param decided is called once, on any thread
+     */
+    default void checkUser(String clientId, String user, Consumer<Decision> decided) {
+        decided.accept(Decision.ALLOWED);
+    }
+
+    /**
      * Starts loading what {@link #mayPublish} needs, and returns a test of whether it is loaded. The caller polls that
      * test, and keeps a reference to it until the message is authorized.
      */

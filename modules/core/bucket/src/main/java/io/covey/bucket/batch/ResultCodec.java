@@ -97,6 +97,7 @@ public final class ResultCodec {
             case QUEUE_SIZES -> writeQueueSizes(out, (Result.QueueSizes) result);
             case MESSAGES_DROPPED -> writeMessagesDropped(out, (Result.MessagesDropped) result);
             case SESSION_LIST -> writeSessionList(out, (Result.SessionList) result);
+            case USER_LETTERS_PURGED -> ((Result.UserLettersPurged) result).write(out);
             case TENANT_LETTERS_PURGED -> writeLettersPurged(out, (Result.TenantLettersPurged) result);
             case HISTORY_COUNTED -> writeHistoryCounted(out, (Result.HistoryCounted) result);
             case MOVE_STARTED -> writeMoveStarted(out, (Result.MoveStarted) result);
@@ -196,6 +197,7 @@ public final class ResultCodec {
             case QUEUE_SIZES -> new Result.QueueSizes(ListCodec.read(in, QueueSize::read));
             case MESSAGES_DROPPED -> new Result.MessagesDropped(in.varInt());
             case SESSION_LIST -> new Result.SessionList(in.varInt(), ListCodec.read(in, Result.SessionSummary::read));
+            case USER_LETTERS_PURGED -> Result.UserLettersPurged.read(in);
             case TENANT_LETTERS_PURGED -> new Result.TenantLettersPurged(in.varInt(), in.varInt(), in.varLong());
             case HISTORY_COUNTED -> new Result.HistoryCounted(in.varLong(), in.bool());
             case MOVE_STARTED ->

@@ -111,6 +111,7 @@ public enum CommandType {
     SETTLE_ENDED_GROUPS(214),
     LIST_RESTRICTED(215),
     WIDEN_SCOPES(216),
+    PURGE_USER_LETTERS(217),
     DELETE_TENANT(118),
     PURGE_OLDEST(140),
     READ_QUEUE_AFTER(141),
@@ -332,6 +333,7 @@ public enum CommandType {
             case TRIM_TENANT -> MaintenanceCommand.TrimTenant.read(in);
             case FORGET_EPOCH -> GroupCommand.ForgetEpoch.read(in);
             case APPEND_DEAD_LETTER -> DeclarationCommand.AppendDeadLetter.read(in);
+            case PURGE_USER_LETTERS -> MaintenanceCommand.PurgeUserLetters.read(in);
             case PURGE_TENANT_LETTERS -> MaintenanceCommand.PurgeTenantLetters.read(in, tag);
             case START_MOVE -> MaintenanceCommand.StartMove.read(in);
             case APPEND_MOVED -> MaintenanceCommand.AppendMoved.read(in);

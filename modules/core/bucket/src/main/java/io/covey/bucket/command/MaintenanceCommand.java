@@ -1033,6 +1033,43 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         }
     }
 
+    /**
+     * One step of deleting some users' letters from the queue of invalid messages. Returns {@link
+     * Result.UserLettersPurged}, {@link Result.QueueOnDisk}, or {@link Result.Fenced} if a replay or another purge has
+     * intervened, after which the caller must start again.
+     *
+     * @param users their names, each with the prefix of its tenant
+     * @param remaining from the result of the previous step, or 0 for the first
+     * @param epoch from the result of the previous step, or 0 for the first
+     */
+    record PurgeUserLetters(List<String> users, long remaining, long epoch) implements MaintenanceCommand {
+        @Override
+        public long sizeBytes() {
+            return BYTES + users.stream().mapToLong(user -> 2L * user.length()).sum();
+        }
+
+        @Override
+        public CommandType type() {
+            return CommandType.PURGE_USER_LETTERS;
+        }
+
+        @Override
+        public int formatMin() {
+            return FormatVersion.USER_DELETIONS;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            ListCodec.write(users, ByteWriter::string, out.varLong(remaining).varLong(epoch));
+        }
+
+        static PurgeUserLetters read(ByteReader in) {
+            long remaining = in.varLong();
+            long epoch = in.varLong();
+            return new PurgeUserLetters(ListCodec.read(in, ByteReader::string), remaining, epoch);
+        }
+    }
+
     /** The sort order of a session list. The ordinals are serialized, so do not reorder the constants. */
     enum SortOrder {
         /** Offline sessions first, starting with the one offline longest, then connected sessions. */

@@ -908,6 +908,32 @@ public sealed interface Result {
     }
 
     /**
+     * The result of {@link MaintenanceCommand.PurgeUserLetters}.
+     *
+     * @param remaining the letters that further steps must examine
+     * @param epoch the queue's epoch, for the next step
+     */
+    record UserLettersPurged(int purged, long remaining, long epoch) implements MaintenanceResult {
+        @Override
+        public ResultType type() {
+            return ResultType.USER_LETTERS_PURGED;
+        }
+
+        @Override
+        public Result placeholder() {
+            return EmptyResults.DONE;
+        }
+
+        public ByteWriter write(ByteWriter out) {
+            return out.varInt(purged).varLong(remaining).varLong(epoch);
+        }
+
+        public static UserLettersPurged read(ByteReader in) {
+            return new UserLettersPurged(in.varInt(), in.varLong(), in.varLong());
+        }
+    }
+
+    /**
      * The result of {@link MaintenanceCommand.PurgeTenantLetters}.
      *
      * @param left the tenant's dead letters that the queue still has

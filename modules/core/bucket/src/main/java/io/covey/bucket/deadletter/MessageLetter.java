@@ -49,6 +49,14 @@ public record MessageLetter(
         this(reason, message, "", Identity.NONE, "", SparkplugMetrics.NONE);
     }
 
+    /**
+     * Returns whether a session is a queue of invalid or denied messages. Its entries describe their publishers, with
+     * secret attributes, so only their {@link #message}s may leave the broker.
+     */
+    public static boolean hasPublishers(String sessionId) {
+        return sessionId.equals(INVALID_QUEUE) || DeniedQueue.userOf(sessionId) != null;
+    }
+
     public MessageLetter withReason(String other) {
         return new MessageLetter(other, message, clientId, identity, peerAddress, sparkplugMetrics, subject);
     }

@@ -252,8 +252,17 @@ public final class TenantMaintenance {
 
     /** Deletes a tenant's letters from memory and returns their number. Those on disk follow when their runs are rewritten. */
     private static int purgeInPlace(DeliveryQueue queue, String tenant, long nowMillis) {
-        Predicate<Message> unwanted =
-                letter -> Namespace.tenantOf(letter.topic()).equals(tenant);
+        int deleted = purgeInMemory(
+                queue, letter -> Namespace.tenantOf(letter.topic()).equals(tenant));
+        SpilledQueue spilled = queue.backlog().spilled();
+        if (spilled != null) {
+            spilled.requestPurge(tenant, nowMillis);
+        }
+        return deleted;
+    }
+
+    /** Deletes the matching letters of a queue without a consumer from memory, and returns their number. */
+    static int purgeInMemory(DeliveryQueue queue, Predicate<Message> unwanted) {
         List<QueueEntry> dispatched = new ArrayList<>(); // what a partial replay has left
         queue.listDispatched(0, dispatched);
         if (dispatched.stream().map(QueueEntry::message).anyMatch(unwanted)) { // a replay needs sequences without gaps
@@ -262,10 +271,6 @@ public final class TenantMaintenance {
         int deleted = queue.removeWaiting(unwanted, DropReport.Cause.DELETED.reason());
         if (deleted > 0) {
             queue.drops().reportPurged(deleted);
-        }
-        SpilledQueue spilled = queue.backlog().spilled();
-        if (spilled != null) {
-            spilled.requestPurge(tenant, nowMillis);
         }
         return deleted;
     }

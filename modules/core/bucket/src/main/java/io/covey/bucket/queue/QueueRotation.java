@@ -12,8 +12,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * Deletes messages anywhere in a queue without a consumer. Only the front of a queue on disk can be removed, so the
- * other messages move to its end. They are in their former order once all have moved. Only
- * format version 14 uses it.
+ * other messages move to its end. They are in their former order once all have moved.
  */
 public final class QueueRotation {
     private static final int MESSAGES_MAX = 1_000;

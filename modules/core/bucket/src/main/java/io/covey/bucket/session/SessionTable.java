@@ -601,6 +601,12 @@ public final class SessionTable {
         return lastEpoch;
     }
 
+    /** Gives an offline queue a new epoch, which fences any operation that has recorded the old one. */
+    public void renewEpoch(SessionState queue) {
+        long epoch = ++lastEpoch;
+        queue.restoreConnection(epoch, epoch, null, 0);
+    }
+
     /** Makes new epochs exceed this one. */
     public void skipEpochsTo(long epoch) {
         lastEpoch = Math.max(lastEpoch, epoch);

@@ -250,7 +250,9 @@ class BatchCodecTest {
         all.addAll(List.of(SpaceCommand.class.getPermittedSubclasses()));
         all.remove(Command.MaintenanceBase.class);
         all.addAll(List.of(MaintenanceCommand.class.getPermittedSubclasses()));
+        all.remove(MaintenanceCommand.PurgeUserLetters.class); // GoldenBytesTest reads it, and its result
         assertThat(commands).isEqualTo(all);
+        results.add(Result.UserLettersPurged.class);
         results.add(Result.QuotaExceeded.class); // needs a full bucket; written below
         results.add(Result.QueueOnDisk.class); // needs a spilled queue; written below
         results.add(Result.MessageIdClaimed.class); // the result of an event command; written below

@@ -408,6 +408,7 @@ final class CommandSamples extends Samples<Command> {
         add(new AccessCommand.FindReservation("c"));
         add(new AccessCommand.FindGroupOwner(GROUP));
         add(new AccessCommand.BindGroup(GROUP, "u", true));
+        add(new MaintenanceCommand.PurgeUserLetters(List.of("u", "v"), 301, 302));
         add(new AccessCommand.SettleEndedGroups(301, List.of(GROUP), List.of("$share/h/a")));
     }
 }

@@ -219,6 +219,7 @@ final class ResultSamples extends Samples<Result> {
         add(new Result.SessionList(301, List.of(SESSION)));
         add(new Result.SessionsDeleted(301, true));
         add(new Result.TenantLettersPurged(301, 302, 303));
+        add(new Result.UserLettersPurged(301, 302, 303));
         add(new Result.SubscriptionList(301, List.of(MATCH)));
         add(new Result.QueueContents(true, 301, 302, entries));
         add(new Result.QueueOnDisk());

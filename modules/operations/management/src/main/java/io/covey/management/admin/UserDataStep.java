@@ -4,6 +4,10 @@ import io.covey.api.confirm.Effect;
 import io.covey.broker.operator.UserDataSweep.Totals;
 import io.covey.bucket.command.UserDataQuery;
 import io.covey.bucket.command.UserDataQuery.Kind;
+import io.covey.deadletter.DeadLetterException;
+import io.covey.deadletter.DeadLetterQueue;
+import io.covey.deadletter.DeadLetterQueueId;
+import io.covey.deadletter.MessageDeadLetters;
 import io.covey.management.confirm.Counts;
 import io.covey.management.http.ApiException;
 import io.covey.management.query.RunningBroker;
@@ -13,7 +17,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.LongUnaryOperator;
 
 /** Counts or deletes one kind of the data of users. Called on the management event loop. */
 @FunctionalInterface
@@ -52,8 +58,30 @@ public interface UserDataStep {
                         broker,
                         Kind.DEAD_LETTERS,
                         (found, counts) -> counts.add(Effect.DEAD_LETTERS, found.messages())),
+                invalidMessages(broker),
                 inBuckets(broker, Kind.CLIENT_IDS, (found, counts) -> {}),
                 inBuckets(broker, Kind.GROUPS, (found, counts) -> {}));
+    }
+
+    /** A dry run does not count these, because those on disk can be read only by rewriting the queue. */
+    private static UserDataStep invalidMessages(RunningBroker broker) {
+        DeadLetterQueue queue = new MessageDeadLetters(broker::serving, LongUnaryOperator.identity())
+                .of(DeadLetterQueueId.INVALID_MESSAGES);
+        return (users, deletes, counts) -> {
+            if (!deletes) {
+                return Future.succeededFuture(new Pass(true, List.of()));
+            }
+            AtomicLong purged = new AtomicLong();
+            return Future.fromCompletionStage(
+                            queue.purgeUsers(List.copyOf(users), purged::addAndGet),
+                            Objects.requireNonNull(Vertx.currentContext()))
+                    .andThen(ended -> counts.add(Effect.DEAD_LETTERS, purged.get()))
+                    .recover(failure -> Future.failedFuture(
+                            failure instanceof DeadLetterException
+                                    ? new ApiException(RunningBroker.UNAVAILABLE, String.valueOf(failure.getMessage()))
+                                    : failure))
+                    .map(complete -> new Pass(complete, List.of()));
+        };
     }
 
     private static UserDataStep inBuckets(RunningBroker broker, Kind kind, BiConsumer<Totals, Counts> count) {

@@ -14,6 +14,7 @@ import io.covey.broker.operator.SessionReport;
 import io.covey.bucket.command.AccessCommand;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.deadletter.MessageLetter;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.SessionKind;
@@ -26,6 +27,7 @@ import io.covey.management.query.NodeReplies;
 import io.covey.management.query.RunningBroker;
 import io.covey.observability.Health;
 import io.covey.protocol.Delivery;
+import io.covey.protocol.Message;
 import io.covey.rpc.QueryDeadline;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -211,14 +213,13 @@ final class ClientDetails {
                 new MaintenanceCommand.ReadQueue(clientId, false, after == null ? query.limit() : 1),
                 head -> {
                     if (after == null || !(head instanceof Result.QueueContents all)) {
-                        own.runOnContext(
-                                back -> respondWithQueue(reply, head, null, query.payloadBytes(), maySend, hasPages));
+                        own.runOnContext(back -> respondWithQueue(reply, head, null, query, maySend, hasPages));
                     } else {
                         node.command(
                                 clientId,
                                 new MaintenanceCommand.ReadQueueAfter(clientId, after, query.limit()),
-                                page -> own.runOnContext(back -> respondWithQueue(
-                                        reply, page, all.messages(), query.payloadBytes(), maySend, true)));
+                                page -> own.runOnContext(
+                                        back -> respondWithQueue(reply, page, all.messages(), query, maySend, true)));
                     }
                 });
     }
@@ -228,7 +229,7 @@ final class ClientDetails {
             Reply<QueuePage> reply,
             @Nullable Result result,
             @Nullable Integer total,
-            int payloadBytes,
+            QueueQuery query,
             boolean maySend,
             boolean hasPages) {
         if (!(result instanceof Result.QueueContents queue)) {
@@ -244,7 +245,15 @@ final class ClientDetails {
         for (QueueEntry entry : queue.first()) {
             Delivery delivery = entry.delivery();
             String state = maySend && entry.sequence() < queue.nextSequence() ? "sent" : "waiting";
-            messages.add(payloads.of(delivery.message(), delivery.qos(), delivery.retain(), payloadBytes, now)
+            MessageLetter letter =
+                    MessageLetter.hasPublishers(query.clientId()) ? MessageLetter.decode(delivery.message()) : null;
+            Message shown = letter == null ? delivery.message() : letter.message();
+            messages.add(payloads.of(
+                            shown,
+                            letter == null ? delivery.qos() : shown.qos(),
+                            letter == null ? delivery.retain() : shown.retain(),
+                            query.payloadBytes(),
+                            now)
                     .map(view -> new QueuedMessage(view, entry.sequence(), state)));
         }
         int following = Math.max(0, queue.messages() - queue.first().size());
