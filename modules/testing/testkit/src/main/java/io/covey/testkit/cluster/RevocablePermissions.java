@@ -5,8 +5,10 @@ import io.covey.connection.spi.Permissions;
 import io.covey.protocol.QoS;
 import io.covey.protocol.packet.Connect;
 import io.covey.protocol.topic.Namespace;
+import io.covey.routing.ReadScope;
 import io.covey.testkit.check.History;
 import io.covey.testkit.client.SimulatedTenants;
+import java.util.List;
 
 /** Allows everything, except that a client does not receive what the run has revoked: all topics, or some. */
 record RevocablePermissions(History history, String clientId, boolean hasGroupRule) implements Permissions {
@@ -28,6 +30,12 @@ record RevocablePermissions(History history, String clientId, boolean hasGroupRu
     @Override
     public long fingerprint() {
         return history.acl().fingerprint(clientId);
+    }
+
+    /** Excludes a topic that nobody publishes to and that changes with the ACL, so that scopes are partial and grow. */
+    @Override
+    public ReadScope readScope(String filter) {
+        return ReadScope.of(List.of(new ReadScope.Grant(filter, List.of("unpublished/" + fingerprint()))));
     }
 
     /** Without a rule, each SUBSCRIBE checks the group's owner first. All simulated clients are the same user. */
