@@ -114,15 +114,24 @@ public final class WatchedFile<T> {
      * Reloads the file if it has changed and has been stable since the previous call. A partly written file could have
      * a different meaning than the complete one.
      */
-    public synchronized boolean refreshWhenStable() {
+    public boolean refreshWhenStable() {
+        return refreshWhenStable(() -> {});
+    }
+
+    /** Like {@link #refreshWhenStable()}, and runs {@code apply} with new content active, before it logs the reload. */
+    public synchronized boolean refreshWhenStable(Runnable apply) {
         List<FileStamp> now = stamps();
         boolean stable = now.equals(previousStamps);
         previousStamps = now;
-        return stable && refresh();
+        return stable && refresh(apply);
     }
 
     /** Reloads the file if it has changed. Returns whether the active content was replaced. */
-    public synchronized boolean refresh() {
+    public boolean refresh() {
+        return refresh(() -> {});
+    }
+
+    private synchronized boolean refresh(Runnable apply) {
         List<FileStamp> now = stamps();
         if (now.equals(loadedStamps)) {
             return false;
@@ -148,6 +157,7 @@ public final class WatchedFile<T> {
             loadedStamps = withReferences(now.get(0));
             error = "";
             revision.incrementAndGet();
+            apply.run();
             LOG.info("reloaded {} {}; {}", kind, path, content);
             return true;
         } catch (UnusableFileException unusable) {

@@ -48,6 +48,9 @@ public interface AccessControl {
         return refusal(new ClientIdentity("", null, "", Map.of()), "", "") != null;
     }
 
+    /** Sets what {@link #refresh} runs after an ACL file has changed, before it logs the reload. It may block. */
+    default void onFileChanged(Runnable listener) {}
+
     /** Returns a number that grows with each change of the configuration or of an ACL file. */
     default int revision() {
         return 0;

@@ -51,6 +51,7 @@ public final class AccessRules implements AccessControl {
     private final DenialPolicy denialPolicy;
     private final AclHistory history;
     private final AtomicInteger revision = new AtomicInteger();
+    private volatile Runnable fileChanged = () -> {};
     private final Function<ClientIdentity, Fallback> fallbacks = this::fallback;
     private final DenialListener denials;
 
@@ -482,15 +483,21 @@ public final class AccessRules implements AccessControl {
     }
 
     @Override
+    public void onFileChanged(Runnable listener) {
+        fileChanged = listener;
+    }
+
+    @Override
     public void refresh() {
-        WatchedFile<Rules> file = source.file();
-        boolean changed = file != null && file.refreshWhenStable();
-        for (ListenerAcl acl : listeners.values()) {
-            changed |= acl.reload();
-        }
-        if (changed) {
+        Runnable apply = () -> {
             revision.incrementAndGet();
+            fileChanged.run();
+        };
+        WatchedFile<Rules> file = source.file();
+        if (file != null) {
+            file.refreshWhenStable(apply);
         }
+        listeners.values().forEach(acl -> acl.reload(apply));
         HttpAclService current = service;
         if (current != null) {
             current.refresh();

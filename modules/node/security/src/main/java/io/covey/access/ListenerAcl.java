@@ -49,8 +49,8 @@ final class ListenerAcl implements AccessControl {
         return permissions(client, DenialListener.NONE).test(publishes, topic, qos, retain);
     }
 
-    /** Reloads the file if it has changed, and returns whether it has. May block. */
-    boolean reload() {
-        return file.refreshWhenStable();
+    /** Reloads the file if it has changed, and then runs {@code apply}. May block. */
+    void reload(Runnable apply) {
+        file.refreshWhenStable(apply);
     }
 }

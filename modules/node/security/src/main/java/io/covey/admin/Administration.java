@@ -99,6 +99,9 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
         /** Disconnects the clients that are banned or whose user has changed. */
         void disconnectRevoked();
 
+        /** Lets stored subscriptions queue the topics that a role has gained. Blocks briefly. */
+        default void rolesChanged() {}
+
         /** Returns the cluster's format version, which limits what the records may contain. */
         default int formatVersion() {
             return FormatVersion.OLDEST;
@@ -363,6 +366,9 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
                 || kinds.contains(RecordKind.ROLE)
                 || kinds.contains(RecordKind.BAN)) {
             node.disconnectRevoked();
+        }
+        if (kinds.contains(RecordKind.ROLE)) {
+            node.rolesChanged();
         }
     }
 

@@ -59,9 +59,6 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
     /** Counts the replacements of providers. */
     private final AtomicInteger generation = new AtomicInteger();
 
-    private final AtomicInteger reportedRules = new AtomicInteger();
-    private volatile Runnable rulesChanged = () -> {};
-
     private final ClusterAccounts accounts;
     private final Tenancy tenancy;
     private final ClientAdmission admission;
@@ -404,21 +401,11 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
     public void refresh() {
         providers.all().forEach(AuthProvider::refresh);
         access.refresh();
-        int current = access.revision();
-        if (reportedRules.getAndSet(current) != current) {
-            rulesChanged.run();
-        }
-    }
-
-    /** Sets what {@link #refresh} runs after the ACL has changed, other than by {@link #changeRules}. */
-    public void onRulesChanged(Runnable listener) {
-        rulesChanged = listener;
     }
 
     /** Applies the ACL rules of a changed configuration. Throws like {@link AccessControl#change}. */
     public void changeRules(Configuration configuration) {
         access.change(configuration);
-        reportedRules.set(access.revision());
     }
 
     /** Returns the configuration that the active methods were read from. */

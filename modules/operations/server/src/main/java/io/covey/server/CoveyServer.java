@@ -216,7 +216,7 @@ final class CoveyServer {
     }
 
     private void watchRevocations(AuthenticatorChain users) {
-        users.onRulesChanged(() -> GrantedTopics.apply(node.running.node()));
+        users.access().onFileChanged(() -> GrantedTopics.applyBeforeLogging(node.running.node()));
         RevocationWatch watch = new RevocationWatch(
                 () -> users.revision()
                         + ListenerCertificates.revision(

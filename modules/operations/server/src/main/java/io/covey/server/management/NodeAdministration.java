@@ -110,6 +110,11 @@ public final class NodeAdministration implements RecordTransport, Administration
     }
 
     @Override
+    public void rolesChanged() {
+        GrantedTopics.applyAndWait(running.serving());
+    }
+
+    @Override
     public AccessControl access() {
         AuthenticatorChain opened = chain;
         return opened == null ? AccessControl.OPEN : opened.access();
