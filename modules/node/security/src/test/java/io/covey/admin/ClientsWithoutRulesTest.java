@@ -225,7 +225,8 @@ class ClientsWithoutRulesTest implements Administration.Node {
         responded.complete(true);
         first.get(30, TimeUnit.SECONDS);
 
-        partition.nowMillis += 3 * Administration.POLL_MILLIS;
+        long later = partition.nowMillis + 3 * Administration.POLL_MILLIS;
+        partition.nowMillis = later;
         restart();
         state.syncOthersWith(CompletableFuture::new);
         assertThat(access.recordSuppliedRules(WITH_RULES, "jwt")).isCompleted();

@@ -16,7 +16,7 @@ import io.covey.control.EventLoop;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.SortedSet;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
@@ -64,7 +64,7 @@ public final class UserDataSweep {
         private final boolean deletes;
         private final Consumer<Totals> done;
         private final PagedQuery.Reader<UserDataQuery.Item> pages;
-        private final SortedSet<Integer> pending = new TreeSet<>();
+        private final NavigableSet<Integer> pending = new TreeSet<>();
         private final List<String> examples = new ArrayList<>();
         private long items;
         private long messages;

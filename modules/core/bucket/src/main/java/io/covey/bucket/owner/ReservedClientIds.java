@@ -79,7 +79,7 @@ public final class ReservedClientIds {
         }
 
         long bytes() {
-            return RECORD_BYTES + clientId.length() + owner.length();
+            return (long) RECORD_BYTES + clientId.length() + owner.length();
         }
 
         int counter() {

@@ -448,7 +448,7 @@ final class OutgoingRelay implements RepairSender {
             local.packet(packet);
         } else if (resumedReleases.remove(packetId)) {
             fallback.releaseCompleted();
-            if (heldReleases.remove((Integer) packetId)) {
+            if (heldReleases.remove(/* element */ Integer.valueOf(packetId))) {
                 trial.responded();
                 heldReleases.forEach(this::resumeRelease);
                 heldReleases.clear();

@@ -25,6 +25,7 @@ import io.netty.channel.ChannelOption;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.HexFormat;
@@ -67,7 +68,7 @@ class WebSocketRfcTest {
     void open() throws Exception {
         fixture = new WireFixture(new FakeBroker(), 1, ListenerSettings.webSocket("ws", WireFixture.HOST, 0));
         socket.setReceiveBufferSize(16 << 10);
-        socket.connect(new InetSocketAddress(WireFixture.HOST, fixture.listeners.port("ws")));
+        socket.connect(new InetSocketAddress(InetAddress.ofLiteral(WireFixture.HOST), fixture.listeners.port("ws")));
         socket.setSoTimeout((int) TimeUnit.SECONDS.toMillis(FakeBroker.PATIENCE_SECONDS));
         in = new DataInputStream(socket.getInputStream());
     }

@@ -168,9 +168,10 @@ public final class AclRoutes implements Routes {
         }
         AccessScope scope = new AccessScope(chain, state.users());
         boolean isKnown = Stream.of(user, Objects.requireNonNullElse(client.userName(), user))
-                .anyMatch(name -> state.user(name) instanceof ClusterAccounts.User stored
-                        ? !stored.isDeleted()
-                        : scope.fileOf(name).has(name));
+                .anyMatch(name -> {
+                    ClusterAccounts.User stored = state.user(name);
+                    return stored == null ? scope.fileOf(name).has(name) : !stored.isDeleted();
+                });
         if (!isKnown && !scope.hasExternalUsers()) {
             return "unknown_user";
         }

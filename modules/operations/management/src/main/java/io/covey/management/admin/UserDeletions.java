@@ -14,8 +14,8 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Objects;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -149,8 +149,8 @@ public final class UserDeletions {
     }
 
     /** Returns the names under which users have data. In a tenant that has its own user of the same name, they have none. */
-    private SortedSet<String> ownersOf(List<Users.Entry> deleted) {
-        SortedSet<String> owners = new TreeSet<>();
+    private NavigableSet<String> ownersOf(List<Users.Entry> deleted) {
+        NavigableSet<String> owners = new TreeSet<>();
         List<String> inTenants = new ArrayList<>();
         for (Users.Entry user : deleted) {
             for (Namespace namespace : chain.namespacesOf(user.name(), user.attributes())) {

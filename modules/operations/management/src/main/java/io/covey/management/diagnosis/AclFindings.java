@@ -60,14 +60,16 @@ final class AclFindings {
                     "rule",
                     Findings.rule(denials.publishRule()));
         }
+        EventDetails refused = newest(facts, "subscriptionRefused");
         boolean isSubscriptionDenied = findings.has(Finding.SUBSCRIPTION_REFUSED)
-                && newest(facts, "subscriptionRefused") instanceof EventDetails refused
+                && refused != null
                 && refused.reason().equals("not_authorized");
         if (isSubscriptionDenied && denials != null && denials.subscribeRule() != null) {
             findings.add(Finding.DECIDING_RULE, "rule", Findings.rule(denials.subscribeRule()));
         }
+        EventDetails connected = newest(facts, "connected");
         if ((isSubscriptionDenied || DENIALS.stream().anyMatch(findings::has))
-                && newest(facts, "connected") instanceof EventDetails connected
+                && connected != null
                 && connected.authMethod().isEmpty()
                 && !connected.claimedUser().isEmpty()) {
             findings.add(Finding.UNKNOWN_USER, "user", connected.claimedUser());
