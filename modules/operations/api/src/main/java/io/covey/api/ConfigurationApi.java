@@ -253,8 +253,7 @@ public final class ConfigurationApi {
                     "the offline sessions that may have queued messages on such topics. Those are withheld only when the client connects")
             long offlineSessions,
 
-            @Doc("one of the offline sessions") @OmitIfNull @Nullable
-            String offlineExample) {}
+            @Doc("the first 1,000 of the offline sessions") List<String> offlineClientIds) {}
 
     /** An element of {@link ChangeEffect#examples}. */
     public record AffectedClient(

@@ -72,7 +72,7 @@ public final class GroupsApi {
             .error(409, "No rewind is running")
             .build(GroupPath.class, RewindCancelled.class);
 
-    private static final String NO_OWNER = "The group has no member, declaration or dead letter";
+    private static final String NO_OWNER = "The group has no member or declaration, and no recorded owner";
 
     public static final Endpoint<OwnerPath, GroupOwner> OWNER = Endpoint.get("/api/v1/groups/{name}/owner")
             .id("getGroupsNameOwner")
@@ -258,7 +258,7 @@ public final class GroupsApi {
 
             Effect effect) {}
 
-    private static final String NAME_OR_FILTER = "the name of a declared group, or $share/NAME/FILTER, percent-encoded";
+    static final String NAME_OR_FILTER = "the name of a declared group, or $share/NAME/FILTER, percent-encoded";
 
     /** The request of {@link #OWNER}. */
     public record OwnerPath(@Doc(NAME_OR_FILTER) String name) {}

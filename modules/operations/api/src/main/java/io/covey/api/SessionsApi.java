@@ -54,7 +54,7 @@ public final class SessionsApi {
             .description("An existing session is never changed. The response follows when the session is replicated and"
                     + " all nodes have its routes.")
             .allowsSlashes()
-            .error(409, "A quota is reached, or the existing session lacks a subscription")
+            .error(409, "A quota is reached, or the existing session lacks a subscription or the user")
             .build(SessionCreation.class, SessionCreated.class);
 
     public static final Endpoint<SessionImportRequest, SessionsImported> IMPORT = Endpoint.post(
@@ -66,9 +66,8 @@ public final class SessionsApi {
             .error(409, "This node is running another import")
             .build(SessionImportRequest.class, SessionsImported.class);
 
-    private static final String FIRST_USER =
-            "true gives a session without a user, and its messages, to the first user who"
-                    + " connects with its client id. A cluster that authenticates rejects such a session otherwise";
+    static final String FIRST_USER = "true gives a session without a user, and its messages, to the first user who"
+            + " connects with its client id. A cluster that authenticates rejects such a session otherwise";
 
     static final String BOUND_TO =
             "the only user who may open the session; null if it belongs to the next user who connects";
@@ -148,7 +147,7 @@ public final class SessionsApi {
             @Doc("the number of lines whose session already existed with their subscriptions")
             long skipped,
 
-            @Doc("the number of lines whose session already existed, but lacks a subscription")
+            @Doc("the number of lines whose session already existed, but lacks a subscription or the user")
             long differing,
 
             @Doc("the number of lines that are invalid or exceed a quota")

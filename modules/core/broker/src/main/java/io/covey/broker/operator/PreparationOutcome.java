@@ -10,7 +10,8 @@ public record PreparationOutcome(Kind kind, String reason) {
 
     private static final PreparationOutcome EXISTS = new PreparationOutcome(Kind.EXISTS, "the session exists");
     private static final PreparationOutcome DIFFERS = new PreparationOutcome(
-            Kind.DIFFERS, "the session exists, but does not store all of these subscriptions; it is unchanged");
+            Kind.DIFFERS,
+            "the session exists, but does not store all of these subscriptions, or does not belong to this user; it is unchanged");
 
     /** The kinds of outcome. Only the first two mean that messages are queued for the client. */
     public enum Kind {
@@ -18,7 +19,7 @@ public record PreparationOutcome(Kind kind, String reason) {
         CREATED,
         /** The client id already has a session with all the filters. */
         EXISTS,
-        /** The client id already has a session that lacks a filter. */
+        /** The client id already has a session that lacks a filter or the user. */
         DIFFERS,
         /** The request is invalid. */
         INVALID,

@@ -303,7 +303,7 @@ public sealed interface Result {
      * The result of {@link Command.PrepareSession}.
      *
      * @param created false if the client id had a session, which is unchanged
-     * @param subscribed whether the session has a subscription to each of the command's filters
+     * @param subscribed whether the session has a subscription to each of the command's filters, and its user, if any
      */
     record SessionPrepared(boolean created, boolean subscribed) implements Result {
         @Override

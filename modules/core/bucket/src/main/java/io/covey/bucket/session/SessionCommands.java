@@ -86,9 +86,13 @@ public final class SessionCommands {
         SessionState present = sessions.findUnexpired(prepare.clientId(), nowMillis);
         if (present != null) {
             DurableState existing = present.durable();
+            boolean hasOtherOwner = memoryAccount.hasFormat(FormatVersion.RESERVED_CLIENT_IDS)
+                    && !prepare.user().isEmpty()
+                    && !prepare.user().equals(present.user());
             return new Result.SessionPrepared(
                     false,
                     existing != null
+                            && !hasOtherOwner
                             && prepare.subscriptions().stream().allMatch(each -> existing.isSubscribed(each.filter())));
         }
         QuotaReason quotaReason = checkQuota(prepare);

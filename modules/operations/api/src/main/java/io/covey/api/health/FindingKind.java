@@ -53,7 +53,7 @@ public enum FindingKind {
     SILENT_CONSUMERS(WARNING, "See `covey explain`."),
     MESSAGES_WITHHELD(
             WARNING,
-            "`covey sessions '$withheld/*'` and the log name the clients. A change of the ACL has taken topics from them. Correct it, or if it was intended, remove their subscriptions and purge those queues."),
+            "`covey sessions '$withheld/*'` and the log name the clients. The ACL denies topics that they have queued. Correct it, or if that is intended, remove their subscriptions and purge those queues."),
     MESSAGES_EVICTED(WARNING, "Delete abandoned sessions, or raise the limit that the log names for these drops."),
     MESSAGES_DROPPED(WARNING, "The node's log names the clients and the limit."),
     ZONE_HOLDS_DATA(WARNING, "Spread the nodes evenly over at least three zones."),

@@ -540,8 +540,8 @@ public final class ClientCommands {
             case "unsubscribe" -> "unsubscribed " + clientId + " from " + action.filter();
             case "purge" -> "purged the queue of " + clientId;
             case "move" -> "moved the queue of " + clientId + " to " + action.to();
-            case "bind" -> "the session of " + clientId + " now belongs to " + action.to();
-            case "unbind" -> "the session of " + clientId + " now belongs to the next user who connects";
+            case "bind" -> "the client id " + clientId + " now belongs to " + action.to();
+            case "unbind" -> "the client id " + clientId + " now belongs to the next user who connects";
             case "end" -> "deleted the session of " + clientId;
             default -> clientId + " is disconnected";
         };

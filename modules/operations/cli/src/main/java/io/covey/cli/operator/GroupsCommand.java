@@ -59,7 +59,10 @@ public final class GroupsCommand extends AdminCommand {
     @Option(names = "--force", description = "confirm the deletion of the group's messages, dead letters and history")
     boolean force;
 
-    @Option(names = "--owner", paramLabel = "USER", description = "give the group and its messages to this user")
+    @Option(
+            names = "--owner",
+            paramLabel = "USER",
+            description = "give the group to this user; its current members stay")
     @Nullable
     String owner;
 
@@ -213,8 +216,11 @@ public final class GroupsCommand extends AdminCommand {
             return rewind.run(client(), deadLetters.confirm, name, rewoundFilter, json());
         }
         if (owner != null) {
-            return showOwner(
+            int status = showOwner(
                     client().send(GroupsApi.BIND, new GroupsApi.OwnerChange(name, new GroupsApi.NewOwner(owner))));
+            System.err.println(
+                    "covey: the current members stay and keep receiving, whichever user they have; remove one with `covey client ID --unsubscribe FILTER`");
+            return status;
         }
         if (action.isEmpty() && letterActions == 0 && TopicFilters.isShared(TopicFilters.canonical(name))) {
             return showOwner(client().send(GroupsApi.OWNER, new GroupsApi.OwnerPath(name)));

@@ -142,6 +142,12 @@ public final class ChangePreview {
                 ;
                 effect = client.send(ConfigurationApi.PREVIEW, request).value()) {
             Release release = effect.release();
+            if (release != null && release.offlineSessions() > 0) {
+                throw new ConfigurationException("--discard-withheld: the change was not made, because offline sessions"
+                        + " keep denied messages in their ordinary queues; remove those with `covey recall --filter FILTER"
+                        + " --sessions PATTERN`, and the withheld ones with `covey sessions '$withheld/PATTERN' --delete`;"
+                        + " then repeat the change without --discard-withheld");
+            }
             List<String> clientIds = release == null ? List.of() : release.clientIds();
             if (clientIds.isEmpty() && effect.timedOut()) {
                 throw new ConfigurationException(
@@ -158,15 +164,9 @@ public final class ChangePreview {
             if (!clientIds.isEmpty()) {
                 System.err.println("covey: discarded the withheld messages of " + count(clientIds.size(), "session"));
             }
-            if (release != null && (release.sessions() > clientIds.size() || effect.timedOut())) {
-                continue;
+            if (release == null || (release.sessions() == clientIds.size() && !effect.timedOut())) {
+                return change.make();
             }
-            if (release != null && release.offlineSessions() > 0) {
-                throw new ConfigurationException("--discard-withheld: the change was not made, because offline sessions"
-                        + " have not withheld their messages yet; remove those with `covey recall --filter FILTER"
-                        + " --sessions PATTERN`, and repeat the change without --discard-withheld");
-            }
-            return change.make();
         }
     }
 
@@ -281,9 +281,13 @@ public final class ChangePreview {
                     + printable(release.clientIds().getFirst())
                     + ", would be delivered unless --discard-withheld is given");
         }
-        if (release != null && release.offlineExample() != null) {
+        if (release != null && release.offlineSessions() > 0) {
             lines.add(count(release.offlineSessions(), "offline session") + ", such as "
-                    + printable(release.offlineExample())
+                    + printable(String.join(
+                            ", ",
+                            release.offlineClientIds().stream()
+                                    .limit(EXAMPLES_MAX)
+                                    .toList()))
                     + ", would get any queued messages on topics that are denied now");
         }
         if (effect.timedOut()) {

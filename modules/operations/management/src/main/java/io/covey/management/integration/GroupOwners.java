@@ -88,7 +88,9 @@ final class GroupOwners {
 
     private GroupOwner view(String filter, Result.Owners owners) {
         if (!owners.found()) {
-            throw new ApiException(NOT_FOUND, "the group " + filter + " has no member, declaration or dead letter");
+            throw new ApiException(
+                    NOT_FOUND,
+                    "the group " + filter + " has no member or declaration, and no owner is recorded for it");
         }
         if (owners.names().isEmpty()) {
             return new GroupOwner(filter, "none", null, List.of());

@@ -24,7 +24,7 @@ final class ReleaseScan {
     private long messages;
     private long sessions;
     private long offlineSessions;
-    private @Nullable String offlineExample;
+    private final List<String> offlineClientIds = new ArrayList<>();
 
     ReleaseScan(Context context, Node node, AccessPreview access, long deadlineNanos) {
         this.context = context;
@@ -43,9 +43,8 @@ final class ReleaseScan {
         return Future.fromCompletionStage(
                         access.returnsTopics(clientId, session.user(), session.subscriptions()), context)
                 .onSuccess(returns -> {
-                    if (returns) {
-                        offlineSessions++;
-                        offlineExample = offlineExample == null ? clientId : offlineExample;
+                    if (returns && offlineSessions++ < ConfigurationApi.RELEASED_CLIENTS_MAX) {
+                        offlineClientIds.add(clientId);
                     }
                 });
     }
@@ -55,7 +54,8 @@ final class ReleaseScan {
     Release found() {
         return sessions + offlineSessions == 0
                 ? null
-                : new Release(messages, sessions, List.copyOf(clientIds), offlineSessions, offlineExample);
+                : new Release(
+                        messages, sessions, List.copyOf(clientIds), offlineSessions, List.copyOf(offlineClientIds));
     }
 
     private Future<Void> read(int partition, long after) {

@@ -149,9 +149,11 @@ class OwnersFailoverTest {
         assertThat(covey(0, "users", "change", "bob", "--rule", "allow subscribe plant/#", "--dry-run"))
                 .contains("up to 7 withheld messages of 7 sessions", "1 offline session, such as reader7");
         assertThat(covey(2, "users", "change", "bob", "--rule", "allow subscribe plant/#", "--discard-withheld"))
-                .contains("discarded the withheld messages of 7 sessions", "was not made", "covey recall");
+                .contains("was not made", "covey recall")
+                .doesNotContain("discarded");
         covey(0, "recall", "--filter", "plant/secret", "--sessions", "reader*");
-        covey(0, "users", "change", "bob", "--rule", "allow subscribe plant/#", "--discard-withheld");
+        assertThat(covey(0, "users", "change", "bob", "--rule", "allow subscribe plant/#", "--discard-withheld"))
+                .contains("discarded the withheld messages of 7 sessions");
         shop.publish("plant/secret", "5", 1);
         readers.add(probe.accepted(as("bob", "reader7").persistent(), true));
         for (Wire reader : readers) {
