@@ -173,7 +173,7 @@ final class FleetFeatures {
                                 "file",
                                 ids,
                                 "defaults",
-                                Map.of("subscriptions", List.of("cmd/${clientid}/#", "fleet"))));
+                                Map.of("subscriptions", List.of("cmd/${clientid}/#", "fleet"), "firstUser", true)));
             }
         });
         int visitors = Math.min(VISITORS_MAX, (size - first) / 10);
@@ -239,7 +239,7 @@ final class FleetFeatures {
 
     private void changes() throws IOException {
         request("create and delete a session").repeat(run -> {
-            rest.call("PUT", "/sessions/new", Map.of("subscriptions", List.of("new")));
+            rest.call("PUT", "/sessions/new", Map.of("subscriptions", List.of("new"), "firstUser", true));
             rest.call("DELETE", "/sessions/new", Map.of());
         });
         request("change a setting")

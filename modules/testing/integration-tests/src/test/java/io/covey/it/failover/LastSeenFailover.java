@@ -41,7 +41,7 @@ final class LastSeenFailover implements FailoverCheck {
                 false));
         clean.send(new ConnectBytes(Mqtt.V5, CLIENTS.getLast()).keepAlive(0).bytes())
                 .next(Packet.CONNACK);
-        node.put("/api/v1/sessions/seen-never", "{\"subscriptions\": [\"never\"]}");
+        node.put("/api/v1/sessions/seen-never", "{\"subscriptions\": [\"never\"], \"firstUser\": true}");
         Waiting.until("the disconnect is stored", () -> node.isAway("seen-left"));
         killedAt = Instant.now();
     }

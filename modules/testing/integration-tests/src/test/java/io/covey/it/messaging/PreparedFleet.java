@@ -27,7 +27,8 @@ public record PreparedFleet(String prefix, int size) {
 
     JsonObject importThrough(NodeProcess node, List<String> subscriptions) {
         String file = IntStream.range(0, size).mapToObj(this::clientId).collect(Collectors.joining("\n"));
-        JsonObject body = JsonObject.of("file", file, "defaults", JsonObject.of("subscriptions", subscriptions));
+        JsonObject body = JsonObject.of(
+                "file", file, "defaults", JsonObject.of("subscriptions", subscriptions, "firstUser", true));
         return new JsonObject(node.post("/api/v1/sessions/import", body.encode()));
     }
 

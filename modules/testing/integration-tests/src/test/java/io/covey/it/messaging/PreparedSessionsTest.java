@@ -77,7 +77,18 @@ class PreparedSessionsTest {
             node.awaitReady();
             List.of("a", "b", "backend")
                     .forEach(user -> node.put("/api/v1/users/" + user, "{\"password\": \"secret\"}"));
-            assertThat(covey(0, node, "sessions", "b", "--create", "--tenant", "acme", "--subscribe", COMMANDS))
+            assertThat(covey(
+                            0,
+                            node,
+                            "sessions",
+                            "b",
+                            "--create",
+                            "--user",
+                            "b",
+                            "--tenant",
+                            "acme",
+                            "--subscribe",
+                            COMMANDS))
                     .contains("created the session of $tenants/acme/b");
             Path file = Files.writeString(directory.resolve("devices.csv"), "Client ID;User\r\na;a\r\nb;b\r\nc+;c\r\n");
             assertThat(covey(
