@@ -151,7 +151,7 @@ class OwnersFailoverTest {
         assertThat(covey(2, "users", "change", "bob", "--rule", "allow subscribe plant/#", "--discard-withheld"))
                 .contains("was not made", "covey recall")
                 .doesNotContain("discarded");
-        covey(0, "recall", "--filter", "plant/secret", "--sessions", "reader*");
+        covey(0, "recall", "--filter", "plant/secret", "--client", "reader7");
         assertThat(covey(0, "users", "change", "bob", "--rule", "allow subscribe plant/#", "--discard-withheld"))
                 .contains("discarded the withheld messages of 7 sessions");
         shop.publish("plant/secret", "5", 1);
