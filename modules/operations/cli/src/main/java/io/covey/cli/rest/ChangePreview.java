@@ -144,9 +144,9 @@ public final class ChangePreview {
             Release release = effect.release();
             if (release != null && release.offlineSessions() > 0) {
                 throw new ConfigurationException("--discard-withheld: the change was not made, because offline sessions"
-                        + " keep denied messages in their ordinary queues; remove those with `covey recall --filter FILTER"
-                        + " --sessions PATTERN`, and the withheld ones with `covey sessions '$withheld/PATTERN' --delete`;"
-                        + " then repeat the change without --discard-withheld");
+                        + " keep denied messages in their ordinary queues; remove those and the withheld ones with"
+                        + " `covey recall --filter FILTER --sessions PATTERN`, and repeat the change without"
+                        + " --discard-withheld");
             }
             List<String> clientIds = release == null ? List.of() : release.clientIds();
             if (clientIds.isEmpty() && effect.timedOut()) {
