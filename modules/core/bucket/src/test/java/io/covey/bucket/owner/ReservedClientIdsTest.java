@@ -11,7 +11,6 @@ import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.protocol.QoS;
-import io.covey.routing.Subscription;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -134,16 +133,5 @@ class ReservedClientIdsTest {
         visitWithRandomIds(users, 24);
 
         assertThat(bucket.owner.statistics().bytes()).isBetween(BYTES_MAX / 2L, BYTES_MAX + 4_096L);
-    }
-
-    @Test
-    void aRepeatedPreparationReportsAnotherOwner() {
-        List<Subscription> subscriptions = List.of(TestBucket.subscription("t", QoS.AT_LEAST_ONCE));
-        bucket.run(new Command.PrepareSession("door", 60, ANONYMOUS, subscriptions));
-
-        assertThat(bucket.answer(new Command.PrepareSession("door", 60, "ann", subscriptions)))
-                .isEqualTo(new Result.SessionPrepared(false, false));
-        assertThat(bucket.answer(new Command.PrepareSession("door", 60, ANONYMOUS, subscriptions)))
-                .isEqualTo(new Result.SessionPrepared(false, true));
     }
 }

@@ -52,8 +52,9 @@ class PreparedSessionTest {
         bucket.open("transient", true, 0);
         Result.SessionDescription before = bucket.describe("c");
 
-        assertThat(prepare("c", "bob", "t")).isEqualTo(new Result.SessionPrepared(false, true));
-        assertThat(prepare("c", "bob", "other")).isEqualTo(new Result.SessionPrepared(false, false));
+        assertThat(prepare("c", ANONYMOUS, "t")).isEqualTo(new Result.SessionPrepared(false, true));
+        assertThat(prepare("c", "bob", "t")).isEqualTo(new Result.SessionPrepared(false, false));
+        assertThat(prepare("c", ANONYMOUS, "other")).isEqualTo(new Result.SessionPrepared(false, false));
         assertThat(prepare("transient", "bob", "t")).isEqualTo(new Result.SessionPrepared(false, false));
         assertThat(bucket.describe("c")).isEqualTo(before);
     }
