@@ -466,6 +466,9 @@ class DashboardTest {
         browser.awaitText("Line 2 is not UTF-8 text");
         browser.find("select[name=encoding]").sendKeys("windows-1252");
         browser.named("Import").click();
+        browser.awaitText("Check that line 2 is correct in windows-1252");
+        browser.awaitText("küche;secret");
+        browser.named("Apply the change").click();
         browser.awaitText("Imported users: 1");
         browser.named("Close").click();
         try (MqttClient imported = client("imported")) {

@@ -73,10 +73,11 @@ record ImportLimits(SessionSettings settings, long nowMillis) {
 
     private @Nullable String problemOf(Message message) {
         int bytesMax = settings.packets().bytesMax();
-        return message.payload().length > bytesMax
+        String problem = message.payload().length > bytesMax
                 ? "a payload of " + message.payload().length + " bytes exceeds mqtt.max-packet-size, which is "
                         + bytesMax
                 : problemOfTopic(message.topic());
+        return problem == null ? null : problem + " (the message on " + message.topic() + ")";
     }
 
     /** Returns an item without a {@link #problem} with capped expiries, and with this node's options for subscriptions. */

@@ -1,5 +1,7 @@
 package io.covey.cli.imports;
 
+import io.covey.cli.terminal.Terminal;
+import io.covey.config.ConfigurationException;
 import io.covey.config.TextFile;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
@@ -11,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +23,7 @@ public final class ImportFile {
     private static final int IN_MEMORY_BYTES_MAX = 32 << 20;
 
     private static final int HEAD_LINES = 1_000;
+    private static final Pattern ASCII = Pattern.compile("\\p{ASCII}+");
     private static final String EXAMPLES = "such as windows-1252, UTF-16 or GBK";
 
     private final Path path;
@@ -30,6 +34,10 @@ public final class ImportFile {
     private final List<String> head = new ArrayList<>();
     private int lines;
     private long chars;
+    /** The first line that the encoding affects, and its number, which is 0 for ASCII and for UTF-8. */
+    private String nonAsciiLine = "";
+
+    private int nonAsciiNumber;
 
     private ImportFile(Path path, Charset charset) throws IOException {
         this.path = path;
@@ -52,6 +60,12 @@ public final class ImportFile {
                 if (file.lines++ < HEAD_LINES) {
                     file.head.add(TextFile.withoutMarks(line));
                 }
+                if (!charset.equals(StandardCharsets.UTF_8)
+                        && file.nonAsciiNumber == 0
+                        && !nonAscii(TextFile.withoutMarks(line)).isEmpty()) {
+                    file.nonAsciiLine = TextFile.withoutMarks(line);
+                    file.nonAsciiNumber = file.lines;
+                }
                 if (!TextFile.isDecoded(line)) {
                     throw new IOException(
                             file.head.get(0).startsWith("PK\3")
@@ -62,6 +76,31 @@ public final class ImportFile {
             }
         }
         return file;
+    }
+
+    /**
+     * Has the operator check an encoding other than UTF-8. Most such encodings accept any bytes, so a wrong one would
+     * silently change names and passwords.
+     *
+     * @param confirmed whether to only show the result, for {@code --yes} or a dry run
+     * @throws ConfigurationException if the operator declines, or cannot be asked
+     */
+    public ImportFile confirmEncoding(boolean confirmed) {
+        if (nonAsciiNumber == 0) {
+            return this;
+        }
+        // The line may have a password, and the output of a script is often logged.
+        String reading = Terminal.isInteractive() ? "reads: " + nonAsciiLine : "has the characters " + nonAscii(nonAsciiLine);
+        System.err.println(Terminal.printable("covey: in " + charset + ", line " + nonAsciiNumber + " " + reading));
+        if (!confirmed && !(Terminal.isInteractive() && Terminal.confirm("Is that correct?"))) {
+            throw new ConfigurationException(
+                    "nothing was imported; if these characters are correct, add --yes; otherwise change --encoding, or omit it for UTF-8");
+        }
+        return this;
+    }
+
+    private static String nonAscii(String line) {
+        return ASCII.matcher(line).replaceAll("");
     }
 
     private static byte[] readPipe(Path path) throws IOException {

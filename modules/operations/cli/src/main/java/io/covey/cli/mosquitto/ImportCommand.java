@@ -15,7 +15,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -68,19 +70,26 @@ public final class ImportCommand implements Callable<Integer> {
                     "a mount of Mosquitto's container, as for docker run (default: those of a nearby Compose file)")
     List<String> volumes = new ArrayList<>();
 
+    @Option(
+            names = "--mosquitto-config",
+            paramLabel = "FILE",
+            description = "for a mosquitto.db: the mosquitto.conf that names its bridges (default: a nearby one)")
+    @Nullable
+    Path mosquittoConfig;
+
     @CommandLine.Mixin
     DatabaseImport database = new DatabaseImport();
 
     @Override
     public Integer call() throws InterruptedException {
         if (DatabaseImport.isDatabase(file)) {
-            if (output != null || outputDirectory != null || !ignored.isEmpty() || !volumes.isEmpty()) {
+            if (output != null || outputDirectory != null || !ignored.isEmpty()) {
                 throw new ConfigurationException(
-                        "--output, --output-directory, --ignore and --volume do not apply to a mosquitto.db");
+                        "--output, --output-directory and --ignore do not apply to a mosquitto.db");
             }
-            return database.run(file);
+            return database.run(file, bridges());
         }
-        if (database.hasOptions()) {
+        if (database.hasOptions() || mosquittoConfig != null) {
             throw new ConfigurationException(file + " is not a mosquitto.db, which the given options need");
         }
         try {
@@ -92,6 +101,24 @@ public final class ImportCommand implements Callable<Integer> {
                         failure.getMessage() + "; for a path in a container, add --volume HOST:CONTAINER");
             }
             throw failure;
+        }
+    }
+
+    private Predicate<String> bridges() {
+        Optional<Path> configuration =
+                Optional.ofNullable(mosquittoConfig).or(() -> BridgeSessions.findConfiguration(file));
+        if (configuration.isEmpty()) {
+            Terminal.err(spec)
+                    .println("covey: warning: found no mosquitto.conf, so a bridge with local_clientid is imported as"
+                            + " a session that nobody reads; name the file with --mosquitto-config");
+            return _ -> false;
+        }
+        try {
+            return BridgeSessions.of(configuration.get(), volumes);
+        } catch (ConfigurationException unreadable) {
+            throw new ConfigurationException("nothing was imported, because Mosquitto's bridges are unknown: "
+                    + unreadable.getMessage() + "; add --volume HOST:CONTAINER for a path in a container, or name"
+                    + " another file with --mosquitto-config, such as /dev/null if there are no bridges");
         }
     }
 

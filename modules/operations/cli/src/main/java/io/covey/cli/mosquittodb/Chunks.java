@@ -1,18 +1,21 @@
 package io.covey.cli.mosquittodb;
 
 import io.covey.protocol.Property;
+import io.covey.protocol.ProtocolViolation;
 import io.covey.protocol.Utf8;
 import io.covey.protocol.codec.UntrustedProperties;
 import io.covey.protocol.topic.TopicFilters;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes the chunks of a mosquitto.db of version 5 or 6. Lengths and identifiers are big-endian. Times and message ids
  * are in the byte order of the machine that wrote the file, and fixed parts have its padding.
  *
  * <p>Each method throws {@link DamagedDatabaseException}, {@link BufferUnderflowException} or {@link ProtocolViolation}
- * for an invalid chunk.
+ * for an invalid chunk. What Mosquitto accepts and MQTT forbids is no damage: the records report it as their problem.
  */
 final class Chunks {
     static final int CONFIGURATION = 1;
@@ -21,6 +24,12 @@ final class Chunks {
     static final int RETAINED = 4;
     static final int SUBSCRIPTION = 5;
     static final int CLIENT = 6;
+
+    /** The Session Expiry Interval of a session that never expires. */
+    static final long NEVER_EXPIRES = 0xFFFF_FFFFL;
+
+    /** Ends a text that is no MQTT string. No valid one contains it, so such a text equals no valid one. */
+    private static final String MALFORMED = "\0";
 
     private static final int WITH_USERS = 6;
     /** Some 35,000 years. A time beyond it was read in the wrong byte order. */
@@ -42,7 +51,13 @@ final class Chunks {
      * @param expiresEpochSeconds 0 if the client was connected
      * @param port that of the client's listener, or 0
      */
-    record Client(String clientId, String user, long expirySeconds, long expiresEpochSeconds, int port) {}
+    record Client(String clientId, String user, long expirySeconds, long expiresEpochSeconds, int port) {
+        /** Returns why MQTT forbids this client, or null. */
+        @Nullable
+        String problem() {
+            return clientId.endsWith(MALFORMED) ? "its client id is not valid UTF-8" : null;
+        }
+    }
 
     /** @param expiresEpochSeconds 0 for never */
     record StoredMessage(
@@ -52,7 +67,21 @@ final class Chunks {
             int qos,
             boolean retain,
             ByteBuffer properties,
-            long expiresEpochSeconds) {}
+            long expiresEpochSeconds) {
+        /** Returns why MQTT forbids this message, or null. */
+        @Nullable
+        String problem() {
+            if (topic.endsWith(MALFORMED) || !TopicFilters.isValidName(topic)) {
+                return "its topic is not a valid Topic Name";
+            }
+            try {
+                UntrustedProperties.read(bytes(properties));
+                return null;
+            } catch (ProtocolViolation invalid) {
+                return "its properties are invalid: " + invalid.getMessage();
+            }
+        }
+    }
 
     /** @param incoming whether the client has published the message at QoS 2, and Mosquitto awaits its PUBREL */
     record QueueEntry(
@@ -76,7 +105,11 @@ final class Chunks {
     }
 
     record ClientSubscription(
-            String clientId, String filter, int qos, boolean noLocal, boolean retainAsPublished, int id) {}
+            String clientId, String filter, int qos, boolean noLocal, boolean retainAsPublished, int id) {
+        boolean hasValidFilter() {
+            return !filter.endsWith(MALFORMED) && TopicFilters.isValid(filter);
+        }
+    }
 
     static void configuration(ByteBuffer in) {
         in.getLong(); // the last message id
@@ -117,10 +150,8 @@ final class Chunks {
         boolean retain = flag(in.get());
         slice(in, publisherBytes);
         String topic = text(in, topicBytes);
-        require(TopicFilters.isValidName(topic), "the topic is invalid");
         ByteBuffer payload = slice(in, payloadBytes);
         ByteBuffer properties = slice(in, in.remaining());
-        UntrustedProperties.read(bytes(properties));
         return new StoredMessage(id, topic, payload, qos, retain, properties, expiresEpochSeconds);
     }
 
@@ -129,8 +160,7 @@ final class Chunks {
         int packetId = in.getChar();
         int idBytes = in.getChar();
         int qos = qos(in);
-        int state = Byte.toUnsignedInt(in.get());
-        require(state <= QUEUED, "the state is unknown");
+        int state = state(in);
         boolean retain = flag(Byte.toUnsignedInt(in.get()) >> 4); // beside the DUP flag
         boolean outgoing = flag(in.get());
         String clientId = text(in, idBytes);
@@ -148,7 +178,6 @@ final class Chunks {
         padding(in, in.remaining() - idBytes - filterBytes);
         String clientId = text(in, idBytes);
         String filter = text(in, filterBytes);
-        require(TopicFilters.isValid(filter), "the Topic Filter is invalid");
         return new ClientSubscription(
                 clientId, filter, qos, (options & NO_LOCAL) != 0, (options & RETAIN_AS_PUBLISHED) != 0, id);
     }
@@ -185,25 +214,42 @@ final class Chunks {
         return seconds;
     }
 
-    private static int qos(ByteBuffer in) {
+    static int state(ByteBuffer in) {
+        int state = Byte.toUnsignedInt(in.get());
+        require(state <= QUEUED, "the state is unknown");
+        return state;
+    }
+
+    static int qos(ByteBuffer in) {
         int qos = in.get();
         require(qos >= 0 && qos <= 2, "the QoS is invalid");
         return qos;
     }
 
-    private static boolean flag(int value) {
+    static boolean flag(int value) {
         require(value == 0 || value == 1, "a flag is invalid");
         return value == 1;
     }
 
-    private static ByteBuffer slice(ByteBuffer in, int length) {
+    static ByteBuffer slice(ByteBuffer in, int length) {
         require(length >= 0 && length <= in.remaining(), "a field extends past the end of the chunk");
         ByteBuffer slice = in.slice(in.position(), length);
         in.position(in.position() + length);
         return slice;
     }
 
-    private static String text(ByteBuffer in, int length) {
-        return Utf8.decode(bytes(slice(in, length)));
+    /** Reads a text. Old releases of Mosquitto accepted any bytes. */
+    static String text(ByteBuffer in, int length) {
+        byte[] bytes = bytes(slice(in, length));
+        try {
+            return Utf8.decode(bytes);
+        } catch (ProtocolViolation _) {
+            return new String(bytes, StandardCharsets.ISO_8859_1) + MALFORMED;
+        }
+    }
+
+    /** Returns a result of {@link #text} as an error message shows it. */
+    static String shown(String text) {
+        return text.replace(MALFORMED, "");
     }
 }

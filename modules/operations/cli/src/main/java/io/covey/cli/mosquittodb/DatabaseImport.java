@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -83,12 +84,16 @@ public final class DatabaseImport {
         return dryRun || partial || noOwner || firstUser || !excluded.isEmpty() || node.hasExplicitOptions();
     }
 
-    /** Imports a file, and returns the exit status. */
-    public int run(Path file) throws InterruptedException {
+    /**
+     * Imports a file, and returns the exit status.
+     *
+     * @param bridges selects the local client ids of Mosquitto's bridges
+     */
+    public int run(Path file, Predicate<String> bridges) throws InterruptedException {
         try (FileChannel channel = FileChannel.open(file);
                 Arena arena = Arena.ofConfined()) {
             MemorySegment content = channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size(), arena);
-            return run(new MosquittoDatabase(content), importId(content));
+            return run(new MosquittoDatabase(content), bridges, importId(content));
         } catch (IOException e) {
             throw new ConfigurationException("cannot read " + file + ": " + TextFile.reason(e));
         } catch (DamagedDatabaseException damaged) {
@@ -96,19 +101,23 @@ public final class DatabaseImport {
         }
     }
 
-    private int run(MosquittoDatabase database, String importId) throws InterruptedException {
+    private int run(MosquittoDatabase database, Predicate<String> bridges, String importId) throws InterruptedException {
         ManagementClient client = node.client(TIMEOUT);
-        ImportPass result = convert(database, new ImportPass(client, importId, true));
+        ImportPass result = convert(database, bridges, new ImportPass(client, importId, true));
         boolean stops = result.hasProblems() && !partial;
         if (!dryRun && !stops) {
             try {
-                result = convert(database, new ImportPass(client, importId, false));
+                result = convert(database, bridges, new ImportPass(client, importId, false));
             } catch (ConfigurationException failed) {
                 throw new ConfigurationException(
                         failed.getMessage() + "; the import is incomplete, and it is safe to run again");
             }
         }
         result.print();
+        if (!database.isOld()) {
+            System.err.println("covey: Mosquitto does not save the MQTT 5 sessions whose last connection had Clean"
+                    + " Start, so they and their messages are not in the file");
+        }
         if (stops) {
             throw new ConfigurationException(
                     "nothing was imported; resolve the problems above, leave sessions out with --exclude, or accept the loss with --partial");
@@ -119,13 +128,14 @@ public final class DatabaseImport {
         return result.hasProblems() ? OperatorCommand.INCOMPLETE : 0;
     }
 
-    private ImportPass convert(MosquittoDatabase database, ImportPass pass) throws InterruptedException {
+    private ImportPass convert(MosquittoDatabase database, Predicate<String> bridges, ImportPass pass) throws InterruptedException {
         List<SessionSelection> patterns = excluded.stream()
                 .map(each -> new SessionSelection(each, true, 0))
                 .toList();
         new ItemConverter(
                         database,
                         id -> patterns.stream().anyMatch(each -> each.matchesClientId(id)),
+                        bridges,
                         noOwner ? Owners.FIRST_USER : firstUser ? Owners.LAST_OR_FIRST_USER : Owners.LAST_USER,
                         Instant.now().getEpochSecond(),
                         pass)

@@ -26,19 +26,13 @@ final class ImportPass implements ItemConverter.Target {
 
     private static final long RETRY_MILLIS = 500;
 
-    private static final String SESSIONS = "sessions";
-    private static final String SUBSCRIPTIONS = "subscriptions";
-    private static final String QUEUED = "queued messages";
-    private static final String RETAINED = "retained messages";
-    private static final String UNRELEASED = "unreleased QoS 2 publishes";
-
     private final ManagementClient node;
     private final String importId;
     private final boolean dryRun;
     private final List<MigrationItem> pending = new ArrayList<>();
     private long pendingBytes;
 
-    private record Cell(String what, String status) {}
+    private record Cell(DataKind what, String status) {}
 
     private final Map<Cell, Long> counts = new HashMap<>();
     private final Map<String, Long> omitted = new TreeMap<>();
@@ -72,7 +66,12 @@ final class ImportPass implements ItemConverter.Target {
     }
 
     @Override
-    public void reject(String subject, String reason) {
+    public void reject(String subject, String reason, Map<DataKind, Integer> lost) {
+        lost.forEach((what, count) -> count(what, "invalid", count));
+        reject(subject, reason);
+    }
+
+    private void reject(String subject, String reason) {
         if (++problemCount <= PROBLEMS_MAX) {
             problems.add(subject + ": " + reason);
         }
@@ -116,11 +115,11 @@ final class ImportPass implements ItemConverter.Target {
         String status = outcome.status();
         if (session != null) {
             ofSession = outcome;
-            count(SESSIONS, status, 1);
-            count(SUBSCRIPTIONS, status, session.subscriptions().size());
+            count(DataKind.SESSIONS, status, 1);
+            count(DataKind.SUBSCRIPTIONS, status, session.subscriptions().size());
         }
         count(
-                item.clientId() != null ? QUEUED : item.kind().equals("retained") ? RETAINED : UNRELEASED,
+                item.clientId() != null ? DataKind.QUEUED : item.kind().equals("retained") ? DataKind.RETAINED : DataKind.UNRELEASED,
                 status,
                 item.messages().size());
         if (!inherits && status.equals("invalid")) {
@@ -136,7 +135,7 @@ final class ImportPass implements ItemConverter.Target {
         }
     }
 
-    private void count(String what, String status, long count) {
+    private void count(DataKind what, String status, long count) {
         counts.merge(new Cell(what, status), count, Long::sum);
     }
 
@@ -153,8 +152,8 @@ final class ImportPass implements ItemConverter.Target {
 
     /** Prints the counts, and the problems on standard error. */
     void print() {
-        new Table<>(List.of(SESSIONS, SUBSCRIPTIONS, QUEUED, RETAINED, UNRELEASED))
-                .column("DATA", what -> what)
+        new Table<>(List.of(DataKind.values()))
+                .column("DATA", what -> what.label)
                 .column(dryRun ? "TO IMPORT" : "IMPORTED", what -> countOf(what, "imported"))
                 .column("EARLIER RUN", what -> countOf(what, "earlier"))
                 .column("ALREADY PRESENT", what -> countOf(what, "exists"))
@@ -167,7 +166,7 @@ final class ImportPass implements ItemConverter.Target {
         }
     }
 
-    private long countOf(String what, String status) {
+    private long countOf(DataKind what, String status) {
         return counts.getOrDefault(new Cell(what, status), 0L);
     }
 }

@@ -1,5 +1,7 @@
 package io.covey.cli.mosquittodb;
 
+import static io.covey.cli.mosquittodb.Chunks.NEVER_EXPIRES;
+
 import io.covey.api.migration.MigrationApi.MigratedMessage;
 import io.covey.api.migration.MigrationApi.MigratedSession;
 import io.covey.api.migration.MigrationApi.MigratedSubscription;
@@ -10,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +31,6 @@ final class ItemConverter {
     /** In Base64, a larger message does not fit into a request. */
     private static final int MESSAGE_BYTES_MAX = 12 << 20;
 
-    private static final long NEVER_EXPIRES = 0xFFFF_FFFFL;
     private static final int PACKET_IDS = 65_535;
 
     /** Receives the result of a conversion. */
@@ -39,12 +41,13 @@ final class ItemConverter {
         /** Counts things that need no import, such as "expired sessions". */
         void omit(String what, long count);
 
-        /** Reports data that cannot be imported. */
-        void reject(String subject, String reason);
+        /** Reports and counts data that cannot be imported. */
+        void reject(String subject, String reason, Map<DataKind, Integer> lost);
     }
 
     private final MosquittoDatabase database;
     private final Predicate<String> excluded;
+    private final Predicate<String> bridges;
     private final Owners owners;
     private final long nowEpochSeconds;
     private final Target target;
@@ -58,15 +61,20 @@ final class ItemConverter {
         FIRST_USER
     }
 
-    /** @param excluded selects the client ids to leave out */
+    /**
+     * @param excluded selects the client ids to leave out
+     * @param bridges selects the local client ids of the bridges in Mosquitto's configuration
+     */
     ItemConverter(
             MosquittoDatabase database,
             Predicate<String> excluded,
+            Predicate<String> bridges,
             Owners owners,
             long nowEpochSeconds,
             Target target) {
         this.database = database;
         this.excluded = excluded;
+        this.bridges = bridges;
         this.owners = owners;
         this.nowEpochSeconds = nowEpochSeconds;
         this.target = target;
@@ -78,6 +86,9 @@ final class ItemConverter {
         for (MosquittoDatabase.Session session : database.sessions()) {
             if (excluded.test(session.client().clientId())) {
                 target.omit("excluded sessions", 1);
+                target.omit(
+                        "messages of excluded sessions",
+                        session.entries().stream().filter(entry -> !entry.isReceived()).count());
             } else {
                 convert(session);
                 session.entries().stream()
@@ -85,25 +96,28 @@ final class ItemConverter {
                         .forEach(unreleased::add);
             }
         }
-        for (Chunks.StoredMessage message : database.retained()) {
-            if (message.topic().startsWith("$SYS/") || !message.payload().hasRemaining()) {
+        for (long id : database.retained()) {
+            Chunks.StoredMessage message = database.message(id);
+            if (message != null && (message.topic().startsWith("$SYS/") || !message.payload().hasRemaining())) {
                 target.omit("retained messages that are empty or under $SYS", 1);
             } else {
-                addSingle("retained", message);
+                addSingle(DataKind.RETAINED, id, "");
             }
         }
         // Mosquitto forwards a QoS 2 message only at PUBREL. They come last, so that the imported sessions get them.
         for (Chunks.QueueEntry entry : unreleased) {
-            addSingle("publish", database.message(entry.messageId()));
+            addSingle(DataKind.UNRELEASED, entry.messageId(), " from " + Chunks.shown(entry.clientId()));
         }
     }
 
-    private void addSingle(String kind, Chunks.StoredMessage stored) throws InterruptedException {
+    private void addSingle(DataKind kind, long messageId, String client) throws InterruptedException {
         number++;
-        if (isImportable(stored, "the message on " + stored.topic())) {
-            int qos = kind.equals("publish") ? 2 : stored.qos();
+        Chunks.StoredMessage stored = importable(kind, messageId, client);
+        if (stored != null) {
+            boolean isRetained = kind == DataKind.RETAINED;
+            MigratedMessage message = message(stored, isRetained ? stored.qos() : 2, stored.retain(), 0, 0);
             target.add(
-                    new MigrationItem(number, kind, null, null, List.of(message(stored, qos, stored.retain(), 0, 0))),
+                    new MigrationItem(number, isRetained ? "retained" : "publish", null, null, List.of(message)),
                     bytesOf(stored));
         }
     }
@@ -119,17 +133,31 @@ final class ItemConverter {
                 split(outgoing.stream().filter(entry -> !entry.isReceived()).toList());
         long first = number + 1;
         number += parts.size();
-        if (remainingSeconds(client) <= 0) {
+        int unsent = parts.stream().mapToInt(List::size).sum();
+        // Nothing would ever consume the queue of Mosquitto's own end of a bridge.
+        boolean isBridge =
+                bridges.test(client.clientId()) || (client.clientId().startsWith("local.") && client.port() == 0);
+        String problem = client.problem();
+        if (isBridge && unsent > 0) {
+            reject(
+                    session,
+                    unsent,
+                    "it is one of Mosquitto's bridges, which has yet to send " + unsent
+                            + " messages; stop Mosquitto only after it has sent them");
+        } else if (isBridge) {
+            target.omit("sessions of Mosquitto's bridges", 1);
+        } else if (client.expirySeconds() == 0 && unsent > 0) {
+            reject(
+                    session,
+                    unsent,
+                    "it has " + unsent + " messages, but a Session Expiry Interval of 0. Mosquitto before 2.0.16 saves"
+                            + " its bridges like that, and so does a conversion from format 4 or older; for the"
+                            + " latter, import the original file");
+        } else if (remainingSeconds(client) <= 0) {
             target.omit("expired sessions", 1);
-        } else if (client.clientId().startsWith("local.") && client.port() == 0) {
-            // Nothing would ever consume the queue of Mosquitto's own end of a bridge.
-            if (outgoing.isEmpty()) {
-                target.omit("sessions of Mosquitto's bridges", 1);
-            } else {
-                target.reject(
-                        "the session " + client.clientId(),
-                        "it is one of Mosquitto's bridges, which has yet to send " + outgoing.size() + " messages");
-            }
+            target.omit("messages of expired sessions", unsent);
+        } else if (problem != null) {
+            reject(session, unsent, problem);
         } else {
             List<Chunks.QueueEntry> resumed = resumed(outgoing);
             for (int i = 0; i < parts.size(); i++) {
@@ -143,13 +171,21 @@ final class ItemConverter {
         }
     }
 
+    private void reject(MosquittoDatabase.Session session, int unsent, String reason) {
+        target.reject(
+                "the session " + Chunks.shown(session.client().clientId()),
+                reason,
+                Map.of(DataKind.SESSIONS, 1, DataKind.SUBSCRIPTIONS, session.subscriptions().size(), DataKind.QUEUED, unsent));
+    }
+
     /** Splits a queue into at least one part. */
     private List<List<Chunks.QueueEntry>> split(List<Chunks.QueueEntry> queue) {
         List<List<Chunks.QueueEntry>> parts = new ArrayList<>();
         int from = 0;
         long bytes = 0;
         for (int i = 0; i < queue.size(); i++) {
-            long added = bytesOf(database.message(queue.get(i).messageId()));
+            Chunks.StoredMessage stored = database.message(queue.get(i).messageId());
+            long added = stored == null ? 0 : bytesOf(stored);
             if (i > from && bytes + added > ITEM_BYTES_MAX) {
                 parts.add(queue.subList(from, i));
                 from = i;
@@ -190,14 +226,20 @@ final class ItemConverter {
     }
 
     private MigratedSession describe(MosquittoDatabase.Session session, List<Chunks.QueueEntry> resumed) {
-        List<MigratedSubscription> subscriptions = session.subscriptions().stream()
-                .filter(each -> !TopicFilters.isShared(TopicFilters.canonical(each.filter())))
-                .map(each -> new MigratedSubscription(
-                        each.filter(), each.qos(), each.noLocal(), each.retainAsPublished(), nullIfZero(each.id())))
-                .toList();
-        target.omit(
-                "Shared Subscriptions, whose members must subscribe again",
-                session.subscriptions().size() - (long) subscriptions.size());
+        List<MigratedSubscription> subscriptions = new ArrayList<>();
+        for (Chunks.ClientSubscription each : session.subscriptions()) {
+            if (!each.hasValidFilter()) {
+                target.reject(
+                        "the subscription " + Chunks.shown(each.filter()) + " of " + each.clientId(),
+                        "it is not a valid Topic Filter",
+                        Map.of(DataKind.SUBSCRIPTIONS, 1));
+            } else if (TopicFilters.isShared(TopicFilters.canonical(each.filter()))) {
+                target.omit("Shared Subscriptions, whose members must subscribe again", 1);
+            } else {
+                subscriptions.add(new MigratedSubscription(
+                        each.filter(), each.qos(), each.noLocal(), each.retainAsPublished(), nullIfZero(each.id())));
+            }
+        }
         List<Integer> unreleased = session.entries().stream()
                 .filter(entry -> entry.incoming() && entry.qos() == 2 && entry.packetId() != 0)
                 .map(Chunks.QueueEntry::packetId)
@@ -227,8 +269,8 @@ final class ItemConverter {
                         .mapToLong(each -> MESSAGE_BYTES + each.filter().length())
                         .sum();
         for (Chunks.QueueEntry entry : part) {
-            Chunks.StoredMessage stored = database.message(entry.messageId());
-            if (isImportable(stored, "a message for " + clientId)) {
+            Chunks.StoredMessage stored = importable(DataKind.QUEUED, entry.messageId(), " for " + clientId);
+            if (stored != null) {
                 messages.add(message(
                         stored,
                         entry.qos(),
@@ -243,16 +285,28 @@ final class ItemConverter {
                 bytes + clientId.length());
     }
 
-    private boolean isImportable(Chunks.StoredMessage stored, String subject) {
+    /**
+     * Returns a message, or null after it has reported why the message is left out.
+     *
+     * @param client follows the topic in the report
+     */
+    private Chunks.@Nullable StoredMessage importable(DataKind kind, long messageId, String client) {
+        Chunks.StoredMessage stored = database.message(messageId);
+        String noun = kind == DataKind.RETAINED ? "retained message" : "message";
+        if (stored == null) {
+            target.reject("a " + noun + client, "the file refers to it, but lacks it", Map.of(kind, 1));
+            return null;
+        }
         if (stored.expiresEpochSeconds() != 0 && stored.expiresEpochSeconds() <= nowEpochSeconds) {
             target.omit("expired messages", 1);
-            return false;
+            return null;
         }
-        if (bytesOf(stored) > MESSAGE_BYTES_MAX) {
-            target.reject(subject, "it is larger than 12 MiB");
-            return false;
+        String problem = bytesOf(stored) > MESSAGE_BYTES_MAX ? "it is larger than 12 MiB" : stored.problem();
+        if (problem != null) {
+            target.reject("the " + noun + " on " + Chunks.shown(stored.topic()) + client, problem, Map.of(kind, 1));
+            return null;
         }
-        return true;
+        return stored;
     }
 
     private static long bytesOf(Chunks.StoredMessage stored) {

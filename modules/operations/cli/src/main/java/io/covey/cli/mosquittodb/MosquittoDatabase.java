@@ -13,9 +13,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * An index of a mosquitto.db. Creating it validates every chunk and every reference, so that a damaged file is rejected
+ * An index of a mosquitto.db. Creating it validates every chunk, so that a damaged file is rejected
  * before anything is imported. It keeps only offsets, because the file may be larger than the heap.
  */
 final class MosquittoDatabase {
@@ -24,10 +25,8 @@ final class MosquittoDatabase {
 
     /** The magic bytes, an unused checksum and the version. */
     private static final int FILE_HEADER_BYTES = MAGIC_BYTES + 2 * Integer.BYTES;
-    /** The type and the length. */
-    private static final int CHUNK_HEADER_BYTES = 2 * Integer.BYTES;
 
-    private static final int OLDEST_VERSION = 5;
+    private static final int OLDEST_VERSION = 2;
     private static final int NEWEST_VERSION = 6;
     /** The largest MQTT packet, with its publisher's client id and user. */
     private static final int CHUNK_BYTES_MAX = (1 << 28) + (1 << 18);
@@ -53,6 +52,9 @@ final class MosquittoDatabase {
 
     private final MemorySegment file;
     private final int version;
+    /** The size of a chunk's type and length. */
+    private final int headerBytes;
+
     private final Map<Long, Long> messages = new HashMap<>();
     /** The chunks of each client, starting with its own. */
     private final Map<String, Offsets> clients = new LinkedHashMap<>();
@@ -69,11 +71,11 @@ final class MosquittoDatabase {
         version = buffer(FILE_HEADER_BYTES - Integer.BYTES, Integer.BYTES).getInt();
         Chunks.require(
                 version >= OLDEST_VERSION && version <= NEWEST_VERSION,
-                "it has the format version " + version
-                        + ", but only 5 and 6 are supported; start and stop Mosquitto 2.0 once to convert an older file");
+                "it has the format version " + version + ", but only 2 to 6 are supported");
+        headerBytes = (isOld() ? Short.BYTES : Integer.BYTES) + Integer.BYTES;
         for (long offset = FILE_HEADER_BYTES; offset < file.byteSize(); ) {
             try {
-                offset += CHUNK_HEADER_BYTES + index(offset);
+                offset += headerBytes + index(offset);
             } catch (DamagedDatabaseException | ProtocolViolation | BufferUnderflowException invalid) {
                 throw new DamagedDatabaseException("it is damaged at byte " + offset + ": "
                         + Objects.requireNonNullElse(invalid.getMessage(), "the chunk is too short"));
@@ -91,14 +93,41 @@ final class MosquittoDatabase {
         return file.asSlice(offset, length).asByteBuffer();
     }
 
+    /** Returns whether the file is from a Mosquitto without MQTT 5. */
+    boolean isOld() {
+        return version <= OldChunks.NEWEST_VERSION;
+    }
+
     private int typeAt(long offset) {
-        return buffer(offset, CHUNK_HEADER_BYTES).getInt();
+        ByteBuffer header = buffer(offset, headerBytes);
+        return isOld() ? header.getChar() : header.getInt();
     }
 
     private ByteBuffer bodyAt(long offset) {
-        return buffer(
-                offset + CHUNK_HEADER_BYTES,
-                Integer.toUnsignedLong(buffer(offset, CHUNK_HEADER_BYTES).getInt(Integer.BYTES)));
+        long start = offset + headerBytes;
+        if (isOld() && typeAt(offset) == Chunks.MESSAGE) {
+            // Mosquitto ignores the length of such a chunk when it reads the file, so only the fields are reliable.
+            ByteBuffer rest = buffer(start, Math.min(file.byteSize() - start, CHUNK_BYTES_MAX));
+            OldChunks.message(rest, version);
+            return rest.flip();
+        }
+        return buffer(start, Integer.toUnsignedLong(buffer(offset, headerBytes).getInt(headerBytes - Integer.BYTES)));
+    }
+
+    private Chunks.Client client(ByteBuffer body) {
+        return isOld() ? OldChunks.client(body, version) : Chunks.client(body, version);
+    }
+
+    private Chunks.StoredMessage storedMessage(ByteBuffer body) {
+        return isOld() ? OldChunks.message(body, version) : Chunks.message(body);
+    }
+
+    private Chunks.QueueEntry queueEntry(ByteBuffer body) {
+        return isOld() ? OldChunks.queueEntry(body) : Chunks.queueEntry(body);
+    }
+
+    private Chunks.ClientSubscription subscription(ByteBuffer body) {
+        return isOld() ? OldChunks.subscription(body) : Chunks.subscription(body);
     }
 
     /** Validates and records a chunk, and returns its length. Mosquitto writes a chunk after those that it refers to. */
@@ -110,27 +139,30 @@ final class MosquittoDatabase {
                 (type == Chunks.CONFIGURATION) == (offset == FILE_HEADER_BYTES),
                 "the configuration is not the first chunk");
         switch (type) {
-            case Chunks.CONFIGURATION -> Chunks.configuration(body);
+            case Chunks.CONFIGURATION -> {
+                if (isOld()) {
+                    OldChunks.configuration(body);
+                } else {
+                    Chunks.configuration(body);
+                }
+            }
             case Chunks.MESSAGE ->
                 Chunks.require(
-                        messages.put(Chunks.message(body).id(), offset) == null, "two messages have the same id");
+                        messages.put(storedMessage(body).id(), offset) == null, "two messages have the same id");
             case Chunks.CLIENT -> {
                 Offsets own = new Offsets();
                 own.add(offset);
                 Chunks.require(
-                        clients.put(Chunks.client(body, version).clientId(), own) == null,
+                        clients.put(client(body).clientId(), own) == null,
                         "two clients have the same id");
             }
-            case Chunks.QUEUE_ENTRY -> {
-                Chunks.QueueEntry entry = Chunks.queueEntry(body);
-                Chunks.require(messages.containsKey(entry.messageId()), "a queued message is missing");
-                Chunks.require(addTo(entry.clientId(), offset), "the client of a queued message is missing");
-            }
+            case Chunks.QUEUE_ENTRY ->
+                Chunks.require(addTo(queueEntry(body).clientId(), offset), "the client of a queued message is missing");
             // Mosquitto also saves the subscriptions of some connected clients whose sessions it does not save.
             case Chunks.SUBSCRIPTION ->
-                orphans += addTo(Chunks.subscription(body).clientId(), offset) ? 0 : 1;
+                orphans += addTo(subscription(body).clientId(), offset) ? 0 : 1;
             case Chunks.RETAINED -> {
-                Chunks.require(messages.containsKey(Chunks.retained(body)), "a retained message is missing");
+                Chunks.retained(body);
                 retained.add(offset);
             }
             default -> throw new DamagedDatabaseException("the type of the chunk is unknown");
@@ -158,24 +190,23 @@ final class MosquittoDatabase {
 
     private Session session(Offsets own) {
         return new Session(
-                Chunks.client(bodyAt(own.values[0]), version),
-                bodies(own, Chunks.SUBSCRIPTION).map(Chunks::subscription).toList(),
-                bodies(own, Chunks.QUEUE_ENTRY).map(Chunks::queueEntry).toList());
+                client(bodyAt(own.values[0])),
+                bodies(own, Chunks.SUBSCRIPTION).map(this::subscription).toList(),
+                bodies(own, Chunks.QUEUE_ENTRY).map(this::queueEntry).toList());
     }
 
     private Stream<ByteBuffer> bodies(Offsets offsets, int type) {
         return offsets.stream().filter(offset -> typeAt(offset) == type).mapToObj(this::bodyAt);
     }
 
-    /** Decodes the retained messages one at a time. */
-    Iterable<Chunks.StoredMessage> retained() {
-        return () -> bodies(retained, Chunks.RETAINED)
-                .map(body -> message(Chunks.retained(body)))
-                .iterator();
+    /** Returns the ids of the retained messages. */
+    Iterable<Long> retained() {
+        return () -> bodies(retained, Chunks.RETAINED).map(Chunks::retained).iterator();
     }
 
-    /** Decodes a message to which a chunk refers. */
-    Chunks.StoredMessage message(long id) {
-        return Chunks.message(bodyAt(Objects.requireNonNull(messages.get(id))));
+    /** Decodes a message to which a chunk refers. Returns null if the file lacks it, which Mosquitto tolerates. */
+    Chunks.@Nullable StoredMessage message(long id) {
+        Long offset = messages.get(id);
+        return offset == null ? null : storedMessage(bodyAt(offset));
     }
 }

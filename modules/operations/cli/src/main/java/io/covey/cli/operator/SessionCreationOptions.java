@@ -74,10 +74,13 @@ final class SessionCreationOptions {
     @Nullable
     String encoding;
 
+    @Option(names = "--yes", description = "with --encoding: confirm the decoded text without being asked")
+    boolean yes;
+
     /** Returns whether sessions are to be created. Throws if the options do not fit together. */
     boolean isRequested(ManagementAddress node) {
-        if (file == null && encoding != null) {
-            throw new ConfigurationException("--encoding requires --import");
+        if (file == null && (encoding != null || yes)) {
+            throw new ConfigurationException((yes ? "--yes" : "--encoding") + " requires --import");
         }
         boolean requested = create || file != null;
         if (!requested
@@ -135,7 +138,7 @@ final class SessionCreationOptions {
     private int importFile(ManagementAddress node, Path path, boolean json) throws InterruptedException {
         SessionsImported result;
         try {
-            ImportFile sessions = ImportFile.open(path, encoding);
+            ImportFile sessions = ImportFile.open(path, encoding).confirmEncoding(yes || node.hasOption("--dry-run"));
             SessionTemplate defaults = template();
             result = new SessionUpload(node.client(AdminCommand.IMPORT_TIMEOUT), defaults, node.hasOption("--dry-run"))
                     .send(sessions);

@@ -415,7 +415,7 @@ public final class UsersCommand extends AdminCommand {
 
     private int importAll(Path file) throws InterruptedException {
         try {
-            ImportFile users = ImportFile.open(file, encoding);
+            ImportFile users = ImportFile.open(file, encoding).confirmEncoding(preview.isDryRun() || preview.isAccepted());
             UsersImported result = new UserUpload(
                             client(), users, text -> new UserImport(text, hashAlgorithm, iterations))
                     .send(new Confirmation(preview.isDryRun(), confirm), prune);

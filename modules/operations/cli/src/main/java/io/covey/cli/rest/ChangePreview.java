@@ -13,19 +13,17 @@ import io.covey.api.binding.ApiJson;
 import io.covey.api.confirm.Confirmation;
 import io.covey.api.confirm.Effect;
 import io.covey.bucket.model.SessionKind;
+import io.covey.cli.terminal.Terminal;
 import io.covey.config.ConfigurationException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.io.Console;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** Reports the effect of a change of settings or rules before it is made, and on a terminal asks whether to make a harmful one. */
-@SuppressWarnings("SystemConsoleNull") // on JDK 22 and later, null without a terminal if jdk.console is java.base
 public final class ChangePreview {
     /** A script does not wait for an answer, so it does not wait long for the numbers either. */
     private static final int SCRIPT_SECONDS = 2;
@@ -38,7 +36,7 @@ public final class ChangePreview {
 
     @Option(
             names = "--yes",
-            description = "on a terminal, do not ask before clients are disconnected or denied, or messages dropped")
+            description = "confirm the effect without being asked")
     boolean yes;
 
     @Option(
@@ -75,9 +73,14 @@ public final class ChangePreview {
         return dryRun;
     }
 
+    /** Returns whether the command line has {@code --yes}. */
+    public boolean isAccepted() {
+        return yes;
+    }
+
     /** Returns whether someone reads the effect before the change is made. */
     public boolean isAwaited() {
-        return dryRun || (!yes && System.console() != null);
+        return dryRun || (!yes && Terminal.isInteractive());
     }
 
     /** Reports the effect, and then makes the change unless this is a dry run or the operator declines. Returns the exit status. */
@@ -211,10 +214,7 @@ public final class ChangePreview {
     }
 
     private static int ask(Change change) throws InterruptedException {
-        Console terminal = Objects.requireNonNull(System.console());
-        if (String.valueOf(terminal.readLine("Apply the change? [y/N] "))
-                .strip()
-                .matches("(?i)y(es)?")) {
+        if (Terminal.confirm("Apply the change?")) {
             return change.make();
         }
         System.err.println("covey: nothing was changed");

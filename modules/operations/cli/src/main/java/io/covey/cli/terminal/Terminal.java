@@ -4,6 +4,7 @@ import io.covey.redaction.ControlCharacters;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -47,6 +48,19 @@ public final class Terminal {
         PrintWriter out = System.console() == null ? commandLine(spec).getOut() : out(spec);
         out.print(content);
         out.flush();
+    }
+
+    /** Returns whether an operator can be asked. */
+    @SuppressWarnings("SystemConsoleNull") // on JDK 22 and later, null without a terminal if jdk.console is java.base
+    public static boolean isInteractive() {
+        return System.console() != null;
+    }
+
+    /** Asks a question on the terminal, and returns whether the answer is yes. Requires {@link #isInteractive}. */
+    public static boolean confirm(String question) {
+        return String.valueOf(Objects.requireNonNull(System.console()).readLine("%s [y/N] ", question))
+                .strip()
+                .matches("(?i)y(es)?");
     }
 
     public static CommandLine commandLine(@Nullable CommandSpec spec) {

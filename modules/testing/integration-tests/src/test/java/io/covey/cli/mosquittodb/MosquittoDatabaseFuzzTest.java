@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,7 @@ class MosquittoDatabaseFuzzTest {
             return false;
         }
         List<Long> numbers = new ArrayList<>();
-        new ItemConverter(database, clientId -> false, ItemConverter.Owners.LAST_USER, 0, new ItemConverter.Target() {
+        new ItemConverter(database, clientId -> false, clientId -> false, ItemConverter.Owners.LAST_USER, 0, new ItemConverter.Target() {
                     @Override
                     public void add(MigrationItem item, long bytes) {
                         numbers.add(item.number());
@@ -44,7 +45,7 @@ class MosquittoDatabaseFuzzTest {
                     }
 
                     @Override
-                    public void reject(String subject, String reason) {
+                    public void reject(String subject, String reason, Map<DataKind, Integer> lost) {
                         assertThat(reason).isNotBlank();
                     }
                 })
@@ -57,7 +58,7 @@ class MosquittoDatabaseFuzzTest {
     void mutatedFilesAreConvertedOrRejectedWhole() throws IOException {
         byte[] recorded = MosquittoFiles.recorded();
         new Fuzz(
-                        List.of(recorded, MosquittoFiles.asVersion5(recorded)),
+                        List.of(recorded, MosquittoFiles.asVersion5(recorded), MosquittoFiles.asOldVersion(recorded, 3, 4), MosquittoFiles.asOldVersion(recorded, 4, 8)),
                         List.of("\0", "\0\0\0\1", "#", "$share/g/", "$SYS/", "local."),
                         64 << 10,
                         16 << 20)

@@ -88,6 +88,20 @@ class MosquittoDatabaseTest {
         importAndConsume(renamed(MosquittoFiles.asVersion5(MosquittoFiles.recorded()), "db5"), "db5");
     }
 
+    @Test
+    void aFileOfVersion4WithABridge() throws Exception {
+        String file = renamed(MosquittoFiles.asOldVersion(MosquittoFiles.recorded(), 4, Long.BYTES), "db4");
+        Files.writeString(directory.resolve("mosquitto.conf"), "connection cloud\nlocal_clientid db4-bulk\n");
+
+        assertThat(covey(2, "import", file))
+                .contains("db4-bulk: it is one of Mosquitto's bridges", "nothing was imported")
+                .containsPattern("queued messages +5 +0 +0 +2");
+        assertThat(covey(0, "import", file, "--exclude", "db4-bulk")).contains("messages of excluded sessions: 2");
+        try (Wire sleeper = resume(Mqtt.V311, "db4-sleeper")) {
+            sleeper.receive("db4/sleeper/\u00E4", "first", 1);
+        }
+    }
+
     private void importAndConsume(String file, String prefix) throws Exception {
         assertThat(covey(0, "import", file))
                 .containsPattern("sessions +4 +0 +0 +0")

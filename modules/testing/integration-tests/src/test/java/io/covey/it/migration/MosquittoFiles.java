@@ -59,6 +59,57 @@ public final class MosquittoFiles {
         return Arrays.copyOf(out.array(), out.position());
     }
 
+    /** Converts a file of version 6 to version 2, 3 or 4, without its properties, expiries and users. */
+    public static byte[] asOldVersion(byte[] file, int version, int timeBytes) {
+        ByteBuffer in = ByteBuffer.wrap(file).position(FILE_HEADER_BYTES);
+        ByteBuffer out = ByteBuffer.allocate(2 * file.length)
+                .put(file, 0, FILE_HEADER_BYTES - Integer.BYTES)
+                .putInt(version);
+        while (in.hasRemaining()) {
+            int type = in.getInt();
+            byte[] body = new byte[in.getInt()];
+            in.get(body);
+            byte[] old = asOldChunk(type, body, version, timeBytes);
+            out.putShort((short) type).putInt(old.length).put(old);
+        }
+        return Arrays.copyOf(out.array(), out.position());
+    }
+
+    private static byte[] asOldChunk(int type, byte[] body, int version, int timeBytes) {
+        ByteBuffer in = ByteBuffer.wrap(body);
+        byte[] id = Arrays.copyOf(body, Long.BYTES);
+        return switch (type) {
+            case 1 -> Bytes.join(Bytes.of(1, Long.BYTES), id);
+            case 2 -> {
+                int topicAt = 32 + in.getChar(22) + in.getChar(24);
+                int payloadAt = topicAt + in.getChar(26);
+                yield Bytes.join(
+                        id,
+                        text(body, 32, in.getChar(22)),
+                        version == 4 ? Bytes.join(text(body, 32 + in.getChar(22), in.getChar(24)), new byte[2]) : new byte[0],
+                        new byte[4],
+                        text(body, topicAt, in.getChar(26)),
+                        Arrays.copyOfRange(body, 30, 32),
+                        Arrays.copyOfRange(body, 16, 20),
+                        Arrays.copyOfRange(body, payloadAt, payloadAt + in.getInt(16)));
+            }
+            case 3 ->
+                Bytes.join(
+                        text(body, 16, in.getChar(10)),
+                        Arrays.copyOf(body, 10),
+                        Bytes.of(body[12], body[14] >> 4, body[15], body[13], body[14] & 1));
+            case 5 ->
+                Bytes.join(text(body, 12, in.getChar(4)), text(body, 12 + in.getChar(4), in.getChar(6)), Bytes.of(body[8]));
+            case CLIENT_CHUNK ->
+                Bytes.join(text(body, 24, in.getChar(14)), Arrays.copyOfRange(body, 12, 14), new byte[version == 2 ? 0 : timeBytes]);
+            default -> body;
+        };
+    }
+
+    private static byte[] text(byte[] body, int offset, int length) {
+        return ByteBuffer.allocate(2 + length).putShort((short) length).put(body, offset, length).array();
+    }
+
     static Wire connect(int port, Mqtt mqtt, String clientId, boolean sessionPresent) throws IOException {
         Wire wire = new Wire(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), mqtt, clientId, true);
         wire.send(new ConnectBytes(mqtt, clientId)

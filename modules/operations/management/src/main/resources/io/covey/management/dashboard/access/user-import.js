@@ -24,6 +24,27 @@ function decode(bytes, encoding) {
   return text;
 }
 
+/**
+ * @param {FormData} form
+ * @param {string} encoding
+ */
+async function textOf(form, encoding) {
+  return decode(new Uint8Array(await /** @type {File} */ (form.get('file')).arrayBuffer()), encoding);
+}
+
+/**
+ * Shows the first line that an encoding other than UTF-8 affects. Most such encodings accept any bytes.
+ *
+ * @param {FormData} form
+ * @param {string} encoding
+ */
+async function encodingSample(form, encoding) {
+  const lines = encoding === 'UTF-8' ? [] : (await textOf(form, encoding)).split(/\r\n?|\n/);
+  const index = lines.findIndex((line) => /\P{ASCII}/u.test(line));
+  return index >= 0 && html`<${Notice} live kind="warning" title=${t('users.checkEncoding', {line: index + 1, encoding})}>
+    <code><${Said} text=${lines[index]} max=${400} /></code><//>`;
+}
+
 /** @type {Record<string, unknown>} */
 const CHANGES = {created: t('tokens.created'), changed: t('users.changed'), deleted: t('users.deleted')};
 
@@ -43,20 +64,20 @@ export function ImportUsers({done}) {
    * @param {{token?: string} | null} [reviewed]
    */
   async function send({encoding, iterations, dryRun, prune}, form, reviewed) {
-    const bytes = new Uint8Array(await /** @type {File} */ (form.get('file')).arrayBuffer());
     return write('POST', withQuery(`users/import`, {dryRun, prune, confirm: reviewed?.token}),
-      {passwordFile: decode(bytes, encoding), hashAlgorithm, iterations}, {timeoutMillis: TIMEOUT_MILLIS});
+      {passwordFile: await textOf(form, encoding), hashAlgorithm, iterations}, {timeoutMillis: TIMEOUT_MILLIS});
   }
   /**
    * @param {Record<string, string>} fields
    * @param {FormData} form
    */
   async function review(fields, form) {
+    const sample = !fields.dryRun && await encodingSample(form, fields.encoding);
     if (!fields.prune || fields.dryRun) {
-      return {asks: false, view: null};
+      return {asks: Boolean(sample), view: sample};
     }
     const result = await send({...fields, dryRun: 'true'}, form);
-    return {asks: true, token: result.effect?.confirm, view: html`<${Notice} live kind="warning"
+    return {asks: true, token: result.effect?.confirm, view: html`${sample}<${Notice} live kind="warning"
       title=${t('users.pruneEffect', {users: result.users.deleted, roles: result.roles.deleted})} />${outcome(result)}`};
   }
   return html`<${Change} text=${t('users.importUsers')} confirm=${t('users.importConfirm')} kind="" send=${send} review=${review} outcome=${outcome} done=${done}>

@@ -656,6 +656,7 @@ const messages = {
   'users.rulesHint': '每行一条规则，优先于适用于所有客户端的规则。拥有规则或角色的用户只能执行规则允许的操作。',
   'users.showing': '显示 {n} 个，共 {all} 个。',
   'users.withoutPassword': '无密码：该用户使用证书或 JWT 认证',
+  'users.checkEncoding': '请核对第 {line} 行按 {encoding} 解码后是否正确。编码错误会改变用户名和密码。',
   'users.wrongEncoding': '第 {line} 行不是 {encoding} 编码的文本。请选择正确的编码（中文版 Excel 通常为 GBK），或另存为 CSV UTF-8。',
   'users.attributes': '属性',
   'users.attributesHint': '每行一个 name=value。ACL 规则和 SQL 规则可以读取它们。',

@@ -657,6 +657,7 @@ const messages = {
   'users.rulesHint': 'One rule per line. They precede the rules for all clients. With a rule or a role, a user may do only what a rule allows.',
   'users.showing': 'Showing {n} of {all}.',
   'users.withoutPassword': 'No password: the user has a certificate or a JWT',
+  'users.checkEncoding': 'Check that line {line} is correct in {encoding}. A wrong encoding changes names and passwords.',
   'users.wrongEncoding': 'Line {line} is not {encoding} text. Choose the encoding of the file, which for Excel is often windows-1252, or save it as CSV UTF-8.',
   'users.attributes': 'Attributes',
   'users.attributesHint': 'One name=value per line. ACL rules and SQL rules can read them.',
