@@ -42,6 +42,8 @@ public final class TestClient implements ClientConnection {
 
     public boolean awaitsOutcomes;
 
+    public long selectedRetainedMillis = ANY_RETAINED;
+
     /** Everything that came, in order, publishes as {@link Got}. */
     public final List<Object> got = new ArrayList<>();
 
@@ -167,6 +169,11 @@ public final class TestClient implements ClientConnection {
     @Override
     public boolean awaitsOutcomes() {
         return awaitsOutcomes;
+    }
+
+    @Override
+    public long selectedRetainedMillis(String topic) {
+        return selectedRetainedMillis;
     }
 
     @Override

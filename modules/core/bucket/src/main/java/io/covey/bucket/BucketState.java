@@ -330,6 +330,7 @@ public final class BucketState {
             case RELEASE_QOS2 -> connections.release((Command.ReleaseQos2) command);
             case ADVANCE_WATERMARK -> advanceWatermark((Command.AdvanceWatermark) command, nowMillis);
             case STORE_RETAINED -> retained.retain((Command.StoreRetained) command, nowMillis);
+            case DELETE_RETAINED -> retained.delete((Command.DeleteRetained) command);
             case READ_RETAINED -> retained.read((Command.ReadRetained) command, nowMillis);
             case INDEX_RETAINED -> retained.indexShapes();
             case LIST_PENDING_SESSIONS ->

@@ -53,6 +53,7 @@ class BucketModelTest {
 
     private static void run(long seed, BucketLimits limits) {
         RandomCommands commands = new RandomCommands(seed);
+        RandomCommands operator = new RandomCommands(-seed);
         ModelBucket model = new ModelBucket(limits);
         Bucket bucket = new Bucket(limits);
         bucket.keepDecoded((int) (seed % 8));
@@ -71,6 +72,10 @@ class BucketModelTest {
                 }
                 batch.add(command);
                 expected.add(model.apply(command));
+            }
+            if (operator.random.nextInt(25) == 0) {
+                batch.add(operator.deleteRetained(model));
+                expected.add(model.apply(batch.getLast()));
             }
             if (commands.random.nextInt(50) == 0) {
                 bucket = TestBucket.copy(bucket, limits);

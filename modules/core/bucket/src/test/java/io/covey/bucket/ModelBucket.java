@@ -172,6 +172,13 @@ public final class ModelBucket {
             return open(open);
         } else if (command instanceof Command.StoreRetained retain) {
             return retain(retain);
+        } else if (command instanceof Command.DeleteRetained delete) {
+            Message present = retained.get(delete.topic());
+            if (present == null || present.publishedAtMillis() != delete.publishedAtMillis()) {
+                return new Result.Fenced();
+            }
+            retained.remove(delete.topic());
+            return new Result.RetainedStored(++retainedVersion, null);
         } else if (command instanceof Command.ReadRetained read) {
             List<Message> page = retained.entrySet().stream()
                     .filter(entry -> TopicFilters.matches(read.filter(), entry.getKey()))

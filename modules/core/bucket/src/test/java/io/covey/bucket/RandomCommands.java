@@ -116,6 +116,13 @@ public final class RandomCommands {
         };
     }
 
+    /** Draws the deletion of a retained message, which has been replaced since it was selected about half of the time. */
+    public Command deleteRetained(ModelBucket model) {
+        String topic = TOPICS[random.nextInt(TOPICS.length)];
+        Message present = model.retained.get(topic);
+        return new Command.DeleteRetained(topic, present == null ? 0 : present.publishedAtMillis() - random.nextInt(2));
+    }
+
     /** Draws a command for a reserved client id, a group's owner or a scope, which the model does not know. */
     public Command accessChange(ModelBucket model, long nowMillis) {
         String clientId = CLIENTS[random.nextInt(CLIENTS.length)];

@@ -405,6 +405,10 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
             }
             storeAccepted = rejection == null || isRetainedLater(rejection);
             owner.retained(this, storeAccepted ? null : rejection);
+        } else if (result instanceof Result.Fenced) { // the retained message that it was to delete is gone already
+            stage = Stage.READY;
+            dropAsDuplicate();
+            owner.resume();
         } else {
             throw new IllegalStateException("unexpected result for a publish: " + result);
         }

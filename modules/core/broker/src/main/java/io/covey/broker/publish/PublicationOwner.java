@@ -2,6 +2,7 @@ package io.covey.broker.publish;
 
 import io.covey.broker.retained.RetainedWrites;
 import io.covey.broker.runtime.BackPressureSource;
+import io.covey.broker.spi.ClientConnection;
 import io.covey.broker.waiting.PublishWait;
 import io.covey.bucket.command.Command.StoreRetained.OnRejection;
 import io.covey.bucket.command.Result;
@@ -21,6 +22,11 @@ public interface PublicationOwner {
     /** Returns the partition that stores a topic's retained message. An owner may cache it. */
     default int retainedPartition(String topic, RetainedWrites writes) {
         return writes.partitionOf(topic);
+    }
+
+    /** Returns which retained message a REST request deletes; see {@link ClientConnection#selectedRetainedMillis}. */
+    default long selectedRetainedMillis(String topic) {
+        return ClientConnection.ANY_RETAINED;
     }
 
     /** Returns the client id under which all messages of a REST request are published. The first proposal decides. */

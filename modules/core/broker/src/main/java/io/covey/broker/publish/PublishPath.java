@@ -4,6 +4,8 @@ import io.covey.broker.delivery.SlowConsumerThrottle;
 import io.covey.broker.retained.RetainedWrites;
 import io.covey.broker.runtime.BackPressureSource;
 import io.covey.broker.runtime.ShardClock;
+import io.covey.broker.spi.ClientConnection;
+import io.covey.broker.spi.MessageSource;
 import io.covey.broker.waiting.PublishWait;
 import io.covey.bucket.command.Command.StoreRetained.OnRejection;
 import io.covey.bucket.command.DeduplicationId;
@@ -92,7 +94,14 @@ public final class PublishPath {
             OnRejection onRejection = publication.owner.onRetainedRejection(publication);
             DeduplicationId id = publication.retainsAgain ? null : publication.origin;
             int partition = publication.owner.retainedPartition(publication.message.topic(), retained);
-            retained.store(partition, publication.message, id, onRejection, publication); // [MQTT-3.3.1-5]
+            long selected = publication.source == MessageSource.REST
+                    ? publication.owner.selectedRetainedMillis(publication.message.topic())
+                    : ClientConnection.ANY_RETAINED;
+            if (selected == ClientConnection.ANY_RETAINED) {
+                retained.store(partition, publication.message, id, onRejection, publication); // [MQTT-3.3.1-5]
+            } else {
+                retained.deleteUnchanged(partition, publication.message, selected, publication);
+            }
         }
     }
 

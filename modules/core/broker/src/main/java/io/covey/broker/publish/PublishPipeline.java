@@ -761,6 +761,11 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
     }
 
     @Override
+    public long selectedRetainedMillis(String topic) {
+        return wire.selectedRetainedMillis(topic);
+    }
+
+    @Override
     public boolean awaitsOutcomes() {
         return wire.awaitsOutcomes();
     }

@@ -105,6 +105,27 @@ public final class RetainedWrites {
     }
 
     /**
+     * Deletes a retained message if it is still the one with this publish time. An older format version cannot check that.
+     *
+     * @param deletion the empty message
+     * @param handler receives {@link Result.Fenced} if the topic has another message or none
+     */
+    public void deleteUnchanged(int topicPartition, Message deletion, long publishedAtMillis, Consumer<Result> handler) {
+        if (!status.hasFormat(FormatVersion.CONDITIONAL_RETAINED_DELETIONS)) {
+            store(topicPartition, deletion, null, OnRejection.KEEP_OLD, handler);
+            return;
+        }
+        Partition partition = partitions[topicPartition];
+        partition.lane.submit(new Command.DeleteRetained(deletion.topic(), publishedAtMillis), true, result -> {
+            if (result instanceof Result.RetainedStored deleted) {
+                partition.stored(deleted, handler);
+            } else {
+                handler.accept(result);
+            }
+        });
+    }
+
+    /**
      * Stores or deletes a retained message. The results of one partition arrive in order.
      *
      * @param topicPartition the result of {@link #partitionOf} for the message's topic

@@ -19,6 +19,9 @@ public interface ClientConnection extends PacketOutput {
     /** Like {@link #DUPLICATE}, if the earlier request may not have reached all receivers. */
     String RESUMED = "resumed";
 
+    /** The {@link #selectedRetainedMillis} of an ordinary publish. */
+    long ANY_RETAINED = Long.MIN_VALUE;
+
     /** Returns whether the send buffer is below its high-water mark. */
     boolean isWritable();
 
@@ -94,6 +97,14 @@ public interface ClientConnection extends PacketOutput {
     /** Returns whether the messages of this REST request get delivery receipts, whatever their topics. */
     default boolean awaitsOutcomes() {
         return false;
+    }
+
+    /**
+     * Returns the publish time of the retained message that this REST request deletes on a topic. If the topic has another
+     * one by then, nothing is deleted or sent, and the publish is acknowledged as a {@link #DUPLICATE}.
+     */
+    default long selectedRetainedMillis(String topic) {
+        return ANY_RETAINED;
     }
 
     /** Returns whether this client appears in traces. */

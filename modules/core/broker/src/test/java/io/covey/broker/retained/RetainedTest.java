@@ -6,6 +6,7 @@ import io.covey.broker.TestBuckets.Fault;
 import io.covey.broker.TestClient;
 import io.covey.broker.TestClient.Got;
 import io.covey.broker.TestCluster;
+import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.NodeSettings;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
@@ -71,6 +72,33 @@ class RetainedTest {
             assertThat(client.got.get(1)).as("SUBACK comes first").isInstanceOf(SubAck.class);
         }
         assertThat(cluster.buckets.commands(Command.EnqueueRetained.class)).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOperatorDeletesOnlyTheValueThatWasSelected(boolean replaced) {
+        retain("state", "old", QoS.AT_LEAST_ONCE);
+        TestClient request = node.client().connect("request", true, 0);
+        request.source = MessageSource.REST;
+        request.selectedRetainedMillis = cluster.buckets
+                .commands(Command.StoreRetained.class)
+                .getLast()
+                .message()
+                .publishedAtMillis();
+        if (replaced) {
+            retain("state", "new", QoS.AT_LEAST_ONCE);
+        }
+        TestClient watcher = node.client().connect("watcher", true, 0);
+        watcher.subscribe("state", QoS.AT_LEAST_ONCE);
+
+        request.publish("state", "", QoS.AT_LEAST_ONCE, true);
+        pass(20);
+
+        assertThat(request.all(PubAck.class)).extracting(PubAck::reason).containsExactly(ReasonCode.SUCCESS);
+        assertThat(watcher.payloads()).isEqualTo(replaced ? List.of("new") : List.of("old", ""));
+        TestClient later = node.client().connect("later", true, 0);
+        later.subscribe("state", QoS.AT_LEAST_ONCE);
+        assertThat(later.payloads()).isEqualTo(replaced ? List.of("new") : List.of());
     }
 
     @Test

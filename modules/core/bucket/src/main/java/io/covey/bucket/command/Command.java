@@ -1211,6 +1211,31 @@ public sealed interface Command {
     }
 
     /**
+     * Deletes a topic's retained message if it is still the one with this publish time. Returns
+     * {@link Result.RetainedStored}, or {@link Result.Fenced} if the topic has another message or none.
+     */
+    record DeleteRetained(String topic, long publishedAtMillis) implements Command {
+        @Override
+        public CommandType type() {
+            return CommandType.DELETE_RETAINED;
+        }
+
+        @Override
+        public int formatMin() {
+            return FormatVersion.CONDITIONAL_RETAINED_DELETIONS;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(topic).i64(publishedAtMillis);
+        }
+
+        static DeleteRetained read(ByteReader in) {
+            return new DeleteRetained(in.string(), in.i64());
+        }
+    }
+
+    /**
      * Reads one page of the retained messages that match a filter.
      *
      * @param after {@link Result.RetainedPage#after} of the previous page, or the empty string for the first page

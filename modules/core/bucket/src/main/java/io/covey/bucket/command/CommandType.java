@@ -24,6 +24,7 @@ public enum CommandType {
     RELEASE_QOS2(10),
     ADVANCE_WATERMARK(11),
     STORE_RETAINED(12),
+    DELETE_RETAINED(235),
     READ_RETAINED(13),
     READ_ROUTES(14),
     RECONCILE(15),
@@ -261,6 +262,7 @@ public enum CommandType {
             case RELEASE_QOS2 -> Command.ReleaseQos2.read(in);
             case ADVANCE_WATERMARK -> Command.AdvanceWatermark.read(in);
             case STORE_RETAINED -> Command.StoreRetained.read(in, tag);
+            case DELETE_RETAINED -> Command.DeleteRetained.read(in);
             case READ_RETAINED -> Command.ReadRetained.read(in);
             case READ_ROUTES -> new Command.ReadRoutes();
             case RECONCILE -> Command.Reconcile.read(in);

@@ -115,6 +115,12 @@ public final class FormatVersion {
     /** A subscription queues only the topics that the ACL has allowed it, and withheld messages block no publisher. */
     public static final int READ_SCOPES = 16;
 
+    /** An operator's deletion of a retained message spares a value that has been replaced since it was selected. */
+    public static final int CONDITIONAL_RETAINED_DELETIONS = 16;
+
+    /** An administrative record has the limits and targets under which the stored messages were accepted. */
+    public static final int RECORDED_RETENTION = 16;
+
     /** A group keeps its owner while it has dead letters, and an operator can change the owner. */
     public static final int KEPT_GROUP_OWNERS = 16;
 

@@ -27,6 +27,8 @@ import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
+import io.covey.protocol.Properties;
+import io.covey.protocol.QoS;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -141,6 +143,19 @@ public final class RetainedStore {
             index.replace(present, value); // [MQTT-3.3.1-5]
             count(value, 1);
         }
+        return new Result.RetainedStored(version, null, shapes.version());
+    }
+
+    /** Applies {@link Command.DeleteRetained}. */
+    public Result delete(Command.DeleteRetained delete) {
+        Message key =
+                new Message(delete.topic(), new byte[0], QoS.AT_MOST_ONCE, true, Properties.EMPTY, 0, Message.NEVER);
+        RetainedValue present = index.find(new RetainedValue(key, version));
+        if (present == null || present.message().publishedAtMillis() != delete.publishedAtMillis()) {
+            return EmptyResults.FENCED;
+        }
+        version++;
+        remove(present);
         return new Result.RetainedStored(version, null, shapes.version());
     }
 

@@ -245,6 +245,7 @@ class BatchCodecTest {
         all.remove(Command.EventBase.class); // EventLogTest sends these through the codec
         all.remove(Command.DelayedBase.class); // DelayedStoreTest does
         all.remove(Command.AccessBase.class); // GoldenBytesTest does
+        all.remove(Command.DeleteRetained.class); // likewise
 
         all.remove(Command.SpaceBase.class);
         all.addAll(List.of(SpaceCommand.class.getPermittedSubclasses()));

@@ -163,6 +163,7 @@ final class CommandSamples extends Samples<Command> {
         add(new Command.ReleaseQos2("c", 301, 302));
         add(new Command.AdvanceWatermark("c:p", 301, 302));
         add(new Command.StoreRetained(message, ORIGIN));
+        add(new Command.DeleteRetained("a/b", 301));
         add("quota", new Command.StoreRetained(message, null, true));
         add("delete", new Command.StoreRetained(message, null, true, OnRejection.DELETE_OLD));
         add("limit", new Command.StoreRetained(message, ORIGIN, false, OnRejection.DELETE_OLD_AT_RETAINED_LIMIT));

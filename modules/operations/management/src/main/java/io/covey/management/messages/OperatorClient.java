@@ -56,6 +56,11 @@ public final class OperatorClient extends InProcessClient {
         default boolean awaitsOutcomes() {
             return false;
         }
+
+        /** Implements {@link OperatorClient#selectedRetainedMillis}. Must not send packets. */
+        default long selectedRetainedMillis(String topic) {
+            return ANY_RETAINED;
+        }
     }
 
     private OperatorClient(EventLoop loop, Listener owner) {
@@ -164,6 +169,11 @@ public final class OperatorClient extends InProcessClient {
     @Override
     public boolean awaitsOutcomes() {
         return owner.awaitsOutcomes();
+    }
+
+    @Override
+    public long selectedRetainedMillis(String topic) {
+        return owner.selectedRetainedMillis(topic);
     }
 
     @Override

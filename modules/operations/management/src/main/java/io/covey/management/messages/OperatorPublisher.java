@@ -4,6 +4,7 @@ import io.covey.broker.Node;
 import io.covey.broker.spi.ClientConnection;
 import io.covey.control.EventLoop;
 import io.covey.protocol.Delivery;
+import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
 import io.covey.protocol.QoS;
@@ -51,6 +52,9 @@ public final class OperatorPublisher implements OperatorClient.Listener {
     private boolean completed;
     private boolean tracked;
 
+    /** The publish times of the retained messages to delete, by topic. */
+    private final Map<String, Long> selected = new HashMap<>(0);
+
     /**
      * The broker's response to one message.
      *
@@ -63,7 +67,7 @@ public final class OperatorPublisher implements OperatorClient.Listener {
         }
 
         /** Returns whether nothing was sent, because an earlier request has reached all receivers. */
-        boolean isRedundant() {
+        public boolean isRedundant() {
             return !reason.isError() && detail.equals(ClientConnection.DUPLICATE);
         }
     }
@@ -90,6 +94,21 @@ public final class OperatorPublisher implements OperatorClient.Listener {
      */
     public static void begin(Node node, EventLoop loop, List<Publish> messages, Consumer<Outcome> done) {
         OperatorClient.connect(node, loop, new OperatorPublisher(messages, done));
+    }
+
+    /**
+     * Deletes retained messages by publishing an empty one on each topic. The result of one that has been replaced or
+     * deleted since it was read {@linkplain Result#isRedundant is redundant}. Thread-safe.
+     */
+    public static void deleteRetained(Node node, EventLoop loop, List<Message> retained, Consumer<Outcome> done) {
+        byte[] empty = {};
+        OperatorPublisher publisher = new OperatorPublisher(
+                retained.stream()
+                        .map(each -> new Publish(false, QoS.AT_LEAST_ONCE, true, each.topic(), 0, Properties.EMPTY, empty))
+                        .toList(),
+                done);
+        retained.forEach(each -> publisher.selected.put(each.topic(), each.publishedAtMillis()));
+        OperatorClient.connect(node, loop, publisher);
     }
 
     /** Like {@link #begin}, for one message that gets delivery receipts. */
@@ -128,6 +147,11 @@ public final class OperatorPublisher implements OperatorClient.Listener {
     @Override
     public boolean awaitsOutcomes() {
         return tracked;
+    }
+
+    @Override
+    public long selectedRetainedMillis(String topic) {
+        return selected.getOrDefault(topic, ClientConnection.ANY_RETAINED);
     }
 
     @Override

@@ -13,8 +13,6 @@ import io.covey.management.messages.OperatorPublisher;
 import io.covey.management.query.RunningBroker;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
-import io.covey.protocol.QoS;
-import io.covey.protocol.packet.Publish;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -86,7 +84,7 @@ public final class RetainedRemoval implements Selection<Message> {
     }
 
     private static Message topicOnly(Message message) {
-        return new Message(message.topic(), NOTHING, message.qos(), true, Properties.EMPTY, 0, Message.NEVER);
+        return new Message(message.topic(), NOTHING, message.qos(), true, Properties.EMPTY, message.publishedAtMillis(), Message.NEVER);
     }
 
     @Override
@@ -107,16 +105,12 @@ public final class RetainedRemoval implements Selection<Message> {
             return Future.succeededFuture();
         }
         messages.forEach(this::select);
-        List<Publish> deletions = messages.stream()
-                .map(message ->
-                        new Publish(false, QoS.AT_LEAST_ONCE, true, message.topic(), 0, Properties.EMPTY, NOTHING))
-                .toList();
         Context own = reply.context().vertx().getOrCreateContext();
         Promise<Void> done = Promise.promise();
-        OperatorPublisher.begin(
+        OperatorPublisher.deleteRetained(
                 broker.requireServing(),
                 broker.operatorLoop(),
-                new ArrayList<>(deletions),
+                messages,
                 outcome -> own.runOnContext(back -> {
                     if (outcome.results().isEmpty()) {
                         done.fail(new ApiException(RunningBroker.UNAVAILABLE, outcome.failure()));
@@ -125,7 +119,7 @@ public final class RetainedRemoval implements Selection<Message> {
                     removed.add(
                             Effect.RETAINED,
                             outcome.results().values().stream()
-                                    .filter(result -> !result.reason().isError())
+                                    .filter(result -> !result.reason().isError() && !result.isRedundant())
                                     .count());
                     done.complete();
                 }));
