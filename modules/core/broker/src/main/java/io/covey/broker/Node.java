@@ -98,6 +98,7 @@ public final class Node {
     private final List<ShardHost> hosts = new ArrayList<>();
     private final NodeState state;
     private final ControlPlane control;
+    private volatile long sessionExpirySecondsMax;
     /** Null without an ACL. */
     private volatile @Nullable ScopeSweep scopeSweep;
 
@@ -166,10 +167,11 @@ public final class Node {
             shards.add(new Shard(new ShardAddress(incarnation, index), loops.get(index), ports));
         }
         state.onEventInterest(() -> eachShard(shard -> shard.eventReports.identifyAll()));
+        this.sessionExpirySecondsMax = settings.session().expiry().sessionSecondsMax();
         this.control = controls.apply(new ControlPlane.Dependencies(
                 settings.membership(),
                 settings.maintenance().tickMillis(),
-                settings.session().expiry().sessionSecondsMax(),
+                () -> state.isConfigured() ? sessionExpirySecondsMax : SessionSettings.NEVER_EXPIRES_SECONDS,
                 state,
                 this.loops,
                 link,
@@ -287,8 +289,9 @@ public final class Node {
         loops.get(0).submit(() -> control.ownedPartitions(owned));
     }
 
-    /** Sets the limits for new connections. Thread-safe. */
+    /** Sets the limits for new connections, and the maximum expiry of all sessions. Thread-safe. */
     public void limitSessions(SessionSettings changed) {
+        sessionExpirySecondsMax = changed.expiry().sessionSecondsMax();
         eachShard(shard -> shard.limits.limitSessions(changed));
     }
 

@@ -1,6 +1,7 @@
 package io.covey.control;
 
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /**
  * The control plane of a node. It decides whether the node may serve clients, maintains the route table for its shards,
@@ -15,7 +16,7 @@ public interface ControlPlane extends RouteAnnouncer {
      * The settings and dependencies of a control.
      *
      * @param tickMillis the interval between Tick commands for a busy bucket
-     * @param sessionExpirySecondsMax the maximum Session Expiry Interval
+     * @param sessionExpirySecondsMax returns the maximum Session Expiry Interval
      * @param state the state that the control publishes to the shards
      * @param loops the shards' event loops; the control runs on the first
      * @param link sends messages to the control of any node, including this one
@@ -25,7 +26,7 @@ public interface ControlPlane extends RouteAnnouncer {
     record Dependencies(
             MembershipSettings membership,
             int tickMillis,
-            long sessionExpirySecondsMax,
+            LongSupplier sessionExpirySecondsMax,
             NodeState state,
             List<EventLoop> loops,
             NodeLink link,

@@ -3,6 +3,7 @@ package io.covey.control;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import java.util.Arrays;
+import java.util.function.LongSupplier;
 
 /** Applies lowered limits to the sessions in the buckets that this node owns. Confined to the control's event loop. */
 final class LimitEnforcer {
@@ -13,7 +14,7 @@ final class LimitEnforcer {
     static final int BACKOFF_MILLIS = 10_000;
 
     private final BucketCommands buckets;
-    private final long expirySecondsMax;
+    private final LongSupplier expirySecondsMax;
     private final boolean[] owned;
     private final boolean[] working;
     private final long[] notBeforeMillis;
@@ -22,9 +23,9 @@ final class LimitEnforcer {
     /**
      * Creates an enforcer that owns no partitions yet.
      *
-     * @param expirySecondsMax the maximum Session Expiry Interval
+     * @param expirySecondsMax returns the maximum Session Expiry Interval
      */
-    LimitEnforcer(BucketCommands buckets, long expirySecondsMax) {
+    LimitEnforcer(BucketCommands buckets, LongSupplier expirySecondsMax) {
         this.buckets = buckets;
         this.expirySecondsMax = expirySecondsMax;
         this.owned = new boolean[buckets.partitionCount()];
@@ -55,7 +56,7 @@ final class LimitEnforcer {
 
     private void check(int partition, long nowMillis) {
         if (buckets.exceedsLimits(partition)) {
-            submit(partition, new MaintenanceCommand.EnforceLimits(expirySecondsMax), nowMillis);
+            submit(partition, new MaintenanceCommand.EnforceLimits(expirySecondsMax.getAsLong()), nowMillis);
         }
     }
 

@@ -48,7 +48,7 @@ class RoomKeeperTest {
                     throw new AssertionError("nothing is published");
                 }
             },
-            600);
+            () -> 600);
 
     private void later(int millis) {
         for (int passed = 0; passed < millis; passed += 10) {

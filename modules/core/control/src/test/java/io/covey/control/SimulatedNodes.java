@@ -236,7 +236,7 @@ final class SimulatedNodes {
             control = new NodeControl(new ControlPlane.Dependencies(
                     settings,
                     TICK_MILLIS,
-                    SESSION_EXPIRY_SECONDS_MAX,
+                    () -> SESSION_EXPIRY_SECONDS_MAX,
                     state,
                     loops,
                     (target, message) -> send(this, target, (ControlMessage) message),

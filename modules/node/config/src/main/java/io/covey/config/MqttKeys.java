@@ -69,6 +69,7 @@ public final class MqttKeys {
             .describe("maximum Session Expiry Interval")
             .knownAs("mqtt.session_expiry_interval", "mqtt/session-expiry/max-interval", "persistent_client_expiration")
             .inVerneMq("persistent_client_expiration")
+            .reloadable()
             .duration(Unit.SECONDS, MAX_INTERVAL, 0, MAX_INTERVAL);
 
     public static final Key<Duration> SESSION_EXPIRY_DEFAULT_WHEN_ABSENT = KEYS.define(

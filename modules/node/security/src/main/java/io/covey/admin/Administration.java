@@ -50,6 +50,7 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
     private static final String NOT_LOADED = "not loaded yet";
     private static final String BRIDGE_ID = "bridges";
     private static final String SOURCE_PREFIX = "sources/";
+    private static final String RETENTION = "retention";
     private static final String SESSION_KEY = "dashboard-sessions";
     private static final int SESSION_KEY_BYTES = 32;
     private static final Logger LOG = LoggerFactory.getLogger(Administration.class);
@@ -296,17 +297,34 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
 
     /** Returns the cached state of a source, or the empty string. */
     public String sourceState(String key) {
-        JsonObject stored = store.get(RecordKind.IDENTITY, SOURCE_PREFIX + key);
-        return stored == null ? "" : stored.getString("state");
+        return stateOf(SOURCE_PREFIX + key);
     }
 
     /** Changes the state of a source atomically, and returns the new one. */
     public CompletableFuture<String> changeSourceState(String key, UnaryOperator<String> update) {
+        return changeState(SOURCE_PREFIX + key, update);
+    }
+
+    /** Returns the cached record of the settings under which the stored messages were accepted, or the empty string. */
+    public String retention() {
+        return stateOf(RETENTION);
+    }
+
+    /** Changes the result of {@link #retention} atomically. */
+    public CompletableFuture<String> changeRetention(UnaryOperator<String> update) {
+        return changeState(RETENTION, update);
+    }
+
+    private String stateOf(String key) {
+        JsonObject stored = store.get(RecordKind.IDENTITY, key);
+        return stored == null ? "" : stored.getString("state");
+    }
+
+    private CompletableFuture<String> changeState(String key, UnaryOperator<String> update) {
         return change(() -> {
-            String next = update.apply(sourceState(key));
-            if (!next.equals(sourceState(key))) {
-                store.write(List.of(
-                        Change.put(RecordKind.IDENTITY, SOURCE_PREFIX + key, new JsonObject().put("state", next))));
+            String next = update.apply(stateOf(key));
+            if (!next.equals(stateOf(key))) {
+                store.write(List.of(Change.put(RecordKind.IDENTITY, key, new JsonObject().put("state", next))));
             }
             return next;
         });

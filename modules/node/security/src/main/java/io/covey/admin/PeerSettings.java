@@ -43,6 +43,11 @@ public final class PeerSettings {
         /** Returns the node's own settings, which are empty if it has none to share. */
         JsonObject settings();
 
+        /** Returns false while the node checks its settings at startup. The record of its last incarnation then stays. */
+        default boolean isChecked() {
+            return true;
+        }
+
         /** Applies the settings of the other nodes. */
         void applyPeers(List<JsonObject> settings);
     }
@@ -91,7 +96,7 @@ public final class PeerSettings {
             node.applyPeers(peers);
             applied = peers;
         }
-        return !changes.isEmpty() && write(changes);
+        return !changes.isEmpty() && node.isChecked() && write(changes);
     }
 
     private Map<String, JsonObject> records() {

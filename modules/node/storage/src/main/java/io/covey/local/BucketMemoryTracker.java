@@ -58,6 +58,7 @@ public final class BucketMemoryTracker {
 
     private final long bytesMax;
     private final EvictionPolicy eviction;
+    private volatile long expirySecondsMax;
     private final ObjIntConsumer<DropReason> dropped;
     private final LongConsumer expired;
     private final AtomicReferenceArray<@Nullable ReplicaUsage> replicas;
@@ -92,6 +93,8 @@ public final class BucketMemoryTracker {
 
     /** The limits of each partition's last check. Each slot is confined to its partition's thread. */
     private final @Nullable BucketLimits[] comparedWith;
+
+    private final long[] comparedExpirySeconds;
 
     /**
      * The eviction policy for offline sessions.
@@ -156,6 +159,7 @@ public final class BucketMemoryTracker {
             LongConsumer expired,
             EvictionPolicy eviction) {
         this.eviction = eviction;
+        this.expirySecondsMax = eviction.expirySecondsMax;
         this.expired = expired;
         this.bytesMax = bytesMax;
         this.dropped = dropped;
@@ -170,6 +174,7 @@ public final class BucketMemoryTracker {
         this.scannedAtNanos = new long[partitions];
         this.comparedAtNanos = new long[partitions];
         this.comparedWith = new BucketLimits[partitions];
+        this.comparedExpirySeconds = new long[partitions];
         this.evicts = eviction.evicts;
     }
 
@@ -182,6 +187,11 @@ public final class BucketMemoryTracker {
         limitsWithoutDrops = active.withoutDrops();
         limits = active;
         evicts = evicting;
+    }
+
+    /** Sets the maximum Session Expiry Interval, above which a bucket exceeds its limits. */
+    public void limitExpiry(long seconds) {
+        expirySecondsMax = seconds;
     }
 
     /**
@@ -454,17 +464,20 @@ public final class BucketMemoryTracker {
             return false;
         }
         BucketLimits active = limits;
+        long expirySeconds = expirySecondsMax;
         ReplicaUsage before = replicas.get(partition);
         long nanos = System.nanoTime();
         if (before != null
                 && before.owned
                 && nanos - comparedAtNanos[partition] < COMPARE_NANOS
+                && expirySeconds == comparedExpirySeconds[partition]
                 && Objects.equals(active, comparedWith[partition])) {
             return before.overLimits;
         }
         comparedAtNanos[partition] = nanos;
         comparedWith[partition] = active;
-        return bucket.exceedsLimits(active, eviction.expirySecondsMax);
+        comparedExpirySeconds[partition] = expirySeconds;
+        return bucket.exceedsLimits(active, expirySeconds);
     }
 
     private void report(DropReport drop) {

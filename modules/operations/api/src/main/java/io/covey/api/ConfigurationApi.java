@@ -10,6 +10,10 @@ import io.covey.api.binding.Endpoint;
 import io.covey.api.binding.OmitIfNull;
 import io.covey.api.binding.OneOf;
 import io.covey.api.binding.Range;
+import io.covey.api.confirm.ChangeConfirmation;
+import io.covey.api.confirm.Confirmation;
+import io.covey.api.confirm.Effect;
+import io.covey.api.confirm.StoredData;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -31,27 +35,34 @@ public final class ConfigurationApi {
             .summary("Override settings for the whole cluster")
             .description("Only settings marked as changeable can be overridden. The override is stored until it is"
                     + " reset.")
-            .error(409, "A node cannot apply the change, so it was reverted; or management.allow-overrides is false")
-            .error(412, "If-Match does not have the current version")
+            .error(
+                    409,
+                    ChangeConfirmation.REQUIRED
+                            + "; a node cannot apply it, so it was reverted; or management.allow-overrides is false")
+            .error(412, ChangeConfirmation.OUTDATED)
             .build(SettingsPatch.class, SettingsChanged.class);
 
     public static final Endpoint<ResetRequest, SettingsChanged> RESET = Endpoint.delete("/api/v1/configuration")
             .id("deleteConfiguration")
             .summary("Reset overrides, so that the configured values apply again")
             .error(404, "There is no such override")
-            .error(412, "If-Match does not have the current version")
+            .error(409, ChangeConfirmation.REQUIRED)
+            .error(412, ChangeConfirmation.OUTDATED)
             .build(ResetRequest.class, SettingsChanged.class);
 
     public static final Endpoint<ReloadRequest, ReloadResult> RELOAD = Endpoint.post("/api/v1/reload")
             .id("postReload")
             .summary("Reload the configuration file, users and ACL rules on every node")
+            .error(409, ChangeConfirmation.REQUIRED + "; or every node has rejected its file")
+            .error(412, Confirmation.OUTDATED)
             .build(ReloadRequest.class, ReloadResult.class);
 
     public static final Endpoint<PreviewRequest, ChangeEffect> PREVIEW = Endpoint.post("/api/v1/preview")
             .id("postPreview")
-            .summary("Find whom a change of settings, ACL rules, roles or users would disconnect or deny")
+            .summary(
+                    "Find the clients and stored messages that a change of settings, ACL rules, roles or users would affect")
             .description(
-                    "Nothing is changed. The nodes examine their connected clients, and the sessions that have queued messages.")
+                    "Nothing is changed. The nodes examine their connected clients, and the stored messages. Send effect.confirm with the change to bind it to this result.")
             .build(PreviewRequest.class, ChangeEffect.class);
 
     public static final Endpoint<AuditQuery, AuditList> AUDIT = Endpoint.get("/api/v1/audit")
@@ -96,12 +107,16 @@ public final class ConfigurationApi {
     /** The request of {@link #OVERRIDE}. */
     public record SettingsPatch(
             @Doc("configuration keys and their new values, such as log.level: debug") @Body
-            Map<String, String> values) {}
+            Map<String, String> values,
+
+            @JsonUnwrapped ChangeConfirmation confirmation) {}
 
     /** The request of {@link #RESET}. */
     public record ResetRequest(
             @Doc("a key, or a section such as bridges.cloud")
-            String key) {}
+            String key,
+
+            @JsonUnwrapped ChangeConfirmation confirmation) {}
 
     /** The response of {@link #OVERRIDE}. */
     public record SettingsChanged(
@@ -111,7 +126,9 @@ public final class ConfigurationApi {
     /** The request of {@link #RELOAD}. */
     public record ReloadRequest(
             @Doc("if true, reload only the node that receives the request") @Default("false")
-            boolean local) {}
+            boolean local,
+
+            @JsonUnwrapped ChangeConfirmation confirmation) {}
 
     /** The response of {@link #RELOAD}. */
     public record ReloadResult(
@@ -237,7 +254,18 @@ public final class ConfigurationApi {
             @Doc("the nodes that would reject the change, with their errors")
             List<NodeError> failed,
 
-            Missing missing) {}
+            Missing missing,
+
+            @Doc("the stored messages that the change concerns, besides droppedMessages")
+            List<StoredData> stored,
+
+            @Doc("whether the change is rejected without confirm")
+            boolean confirmationRequired,
+
+            @Doc("what a confirmation covers, and its token; absent if this node would reject the change")
+            @OmitIfNull
+            @Nullable
+            Effect effect) {}
 
     /** The value of {@link ChangeEffect#release}. */
     public record Release(

@@ -10,6 +10,8 @@ import io.covey.api.binding.Endpoint;
 import io.covey.api.binding.OmitIfNull;
 import io.covey.api.binding.OneOf;
 import io.covey.api.binding.Range;
+import io.covey.api.confirm.ChangeConfirmation;
+import io.covey.api.confirm.Confirmation;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -23,13 +25,14 @@ public final class ExportApi {
             .requiresOperateRole()
             .build(ExportQuery.class, ExportedState.class);
 
-    public static final Endpoint<ImportRequest, StateImported> IMPORT = Endpoint.post("/api/v1/import")
+    public static final Endpoint<StateImportRequest, StateImported> IMPORT = Endpoint.post("/api/v1/import")
             .id("postImport")
             .summary("Import an export: overrides, users, roles, bans and tokens")
             .description("The body may have 32 MiB. Each entry replaces the one of the same name; other entries "
                     + "stay. If an entry is invalid, nothing is imported. Expired bans are skipped.")
-            .error(409, "A node cannot apply the change, so it was reverted")
-            .build(ImportRequest.class, StateImported.class);
+            .error(409, ChangeConfirmation.REQUIRED + "; or a node cannot apply it, so it was reverted")
+            .error(412, Confirmation.OUTDATED)
+            .build(StateImportRequest.class, StateImported.class);
 
     private ExportApi() {}
 
@@ -89,7 +92,11 @@ public final class ExportApi {
             String sha256) {}
 
     /** The request of {@link #IMPORT}. */
-    @Body
+    public record StateImportRequest(
+            @JsonUnwrapped ChangeConfirmation confirmation,
+            @Body ImportRequest document) {}
+
+    /** The value of {@link StateImportRequest#document}. */
     public record ImportRequest(
             @Default("{}") Map<String, String> settings,
 

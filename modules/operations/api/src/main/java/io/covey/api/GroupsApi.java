@@ -7,6 +7,7 @@ import io.covey.api.binding.Doc;
 import io.covey.api.binding.Endpoint;
 import io.covey.api.binding.OmitIfNull;
 import io.covey.api.binding.OneOf;
+import io.covey.api.confirm.ChangeConfirmation;
 import io.covey.api.confirm.Confirmation;
 import io.covey.api.confirm.Effect;
 import java.time.Instant;
@@ -26,7 +27,8 @@ public final class GroupsApi {
 
     public static final Endpoint<GroupPath, DeclaredGroupView> SHOW = Endpoint.get("/api/v1/groups/{name}")
             .id("getGroupsName")
-            .summary("Show a declared group")
+            .summary("Show a declared group, with the ETag of the overrides")
+            .returnsEntityTag()
             .error(404, NOT_FOUND)
             .build(GroupPath.class, DeclaredGroupView.class);
 
@@ -38,8 +40,9 @@ public final class GroupsApi {
                     + " If-None-Match: *, a configured group is not changed.")
             .error(
                     409,
-                    "The request changes the filter, share or tenant of a group, or sets a history below format version 15")
-            .error(412, "The group is configured despite If-None-Match")
+                    ChangeConfirmation.REQUIRED
+                            + "; or it changes the filter, share or tenant of a group, or sets a history below format version 15")
+            .error(412, ChangeConfirmation.OUTDATED + ", or the group is configured despite If-None-Match")
             .build(DeclareRequest.class, GroupDeclared.class);
 
     public static final Endpoint<GroupDeletion, GroupDeleted> DELETE = Endpoint.delete("/api/v1/groups/{name}")
@@ -226,7 +229,9 @@ public final class GroupsApi {
             String name,
 
             @Doc("the keys below groups.NAME and their values, such as filter: jobs/# and max-age: 7d") @Body
-            Map<String, String> values) {}
+            Map<String, String> values,
+
+            @JsonUnwrapped ChangeConfirmation confirmation) {}
 
     /** The response of {@link #DECLARE}. */
     public record GroupDeclared(

@@ -8,6 +8,7 @@ import io.covey.api.binding.Endpoint;
 import io.covey.api.binding.OmitIfNull;
 import io.covey.api.binding.OneOf;
 import io.covey.api.binding.Range;
+import io.covey.api.confirm.ChangeConfirmation;
 import io.covey.api.confirm.Confirmation;
 import io.covey.api.confirm.Effect;
 import java.util.List;
@@ -36,7 +37,7 @@ public final class UsersApi {
             .summary("Create a user, or change its password, rules, roles or attributes")
             .description(
                     "Omitted fields keep their values. With the header If-None-Match: *, an existing user is not changed. Connected clients get the new rules, and are disconnected only if they may no longer connect.")
-            .error(412, "If-Match does not have the current version, or the user exists despite If-None-Match")
+            .error(412, ChangeConfirmation.OUTDATED + ", or the user exists despite If-None-Match")
             .build(UserUpdate.class, UserSaved.class);
 
     public static final Endpoint<UserDeletion, UserDeleted> DELETE = Endpoint.delete("/api/v1/users/{user}")
@@ -78,7 +79,7 @@ public final class UsersApi {
             .id("putRolesRole")
             .summary("Create a role or replace its rules")
             .description("With the header If-None-Match: *, an existing role is not replaced.")
-            .error(412, "If-Match does not have the current version, or the role exists despite If-None-Match")
+            .error(412, ChangeConfirmation.OUTDATED + ", or the role exists despite If-None-Match")
             .build(RoleUpdate.class, ChangeStatus.class);
 
     public static final Endpoint<RolePath, ChangeStatus> DELETE_ROLE = Endpoint.delete("/api/v1/roles/{role}")
@@ -161,7 +162,12 @@ public final class UsersApi {
     public record UserPath(String user) {}
 
     /** The request of {@link #DELETE}. */
-    public record UserDeletion(String user, @JsonUnwrapped Confirmation confirmation) {}
+    public record UserDeletion(
+            String user,
+            @JsonUnwrapped Confirmation confirmation,
+
+            @Doc(Confirmation.WITH_NEW_MESSAGES) @Default("false")
+            boolean withNewMessages) {}
 
     /** The response of {@link #DELETE}. */
     public record UserDeleted(
@@ -172,7 +178,10 @@ public final class UsersApi {
             @JsonUnwrapped ChangeStatus status) {}
 
     /** The request of {@link #SAVE}. */
-    public record UserUpdate(String user, @Body UserFields fields) {}
+    public record UserUpdate(
+            String user,
+            @Body UserFields fields,
+            @JsonUnwrapped ChangeConfirmation confirmation) {}
 
     /** The fields of a user to change. An absent field keeps its value. */
     public record UserFields(
@@ -208,6 +217,9 @@ public final class UsersApi {
             @Doc("if true, delete the stored users that the file lacks, and the roles if it defines roles")
             @Default("false")
             boolean prune,
+
+            @Doc(Confirmation.WITH_NEW_MESSAGES) @Default("false")
+            boolean withNewMessages,
 
             @Body UserImport file) {}
 
@@ -291,7 +303,10 @@ public final class UsersApi {
     public record RolePath(String role) {}
 
     /** The request of {@link #SAVE_ROLE}. */
-    public record RoleUpdate(String role, @Body RoleFields fields) {}
+    public record RoleUpdate(
+            String role,
+            @Body RoleFields fields,
+            @JsonUnwrapped ChangeConfirmation confirmation) {}
 
     /** The value of {@link RoleUpdate#fields}. */
     public record RoleFields(

@@ -272,6 +272,7 @@ final class CoveyServer {
     /** Enables viewing and changing settings through the management port. Call it before {@link #run}. */
     void useRunningSettings(Reload changed) {
         node.administration.use(changed);
+        node.retention.use(changed);
         node.management.useRunningSettings(changed);
     }
 

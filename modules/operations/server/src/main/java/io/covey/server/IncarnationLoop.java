@@ -103,15 +103,15 @@ final class IncarnationLoop implements Drain {
     }
 
     /** Returns whether a client would get its session and its permissions. Its replicas may still be migrating here. */
-    private boolean canServe(Node current) {
-        boolean configured = isConfigured();
+    private boolean canServe(Node current) throws InterruptedException {
+        boolean configured = node.administration.state().pending().isEmpty() && node.retention.checkStart();
         current.state().setConfigured(configured);
         node.readinessProbe.poll();
         return configured && node.readinessProbe.hasSucceeded() && node.groups.isReady();
     }
 
     private boolean isConfigured() {
-        return node.administration.state().pending().isEmpty();
+        return node.administration.state().pending().isEmpty() && node.retention.isChecked();
     }
 
     private boolean acceptsClients() {

@@ -39,6 +39,7 @@ import io.covey.server.reload.ActiveCluster;
 import io.covey.server.reload.ActiveLimits;
 import io.covey.server.reload.ActiveListeners;
 import io.covey.server.reload.CertificateWatch;
+import io.covey.server.reload.RetentionGuard;
 import io.covey.server.settings.FileDescriptors;
 import io.covey.server.settings.LimitReader;
 import io.covey.server.settings.ServerSettings;
@@ -84,6 +85,7 @@ final class NodeParts {
     final NodeStatistics statistics;
     final VerifiedPasswordCache passwords;
     final NodeAdministration administration;
+    final RetentionGuard retention;
     final ManagementPort management;
 
     // Null until the server thread has opened them.
@@ -130,7 +132,15 @@ final class NodeParts {
         administration
                 .state()
                 .usePasswords(passwords, settings.configuration().get(AuthKeys.REHASH_PASSWORDS), this::countRehashes);
-        administration.state().shareSettings(new SharedSettings(settings.nodeName(), running, sinks, groups));
+        this.retention = new RetentionGuard(
+                managementVertx,
+                running,
+                settings,
+                administration.state(),
+                () -> NodeStorage.usage(backend.spill()).bytes());
+        administration
+                .state()
+                .shareSettings(new SharedSettings(settings.nodeName(), running, sinks, groups, retention::isChecked));
         metrics.addFormatVersion(() -> running.serving() == null ? 0 : administration.formatVersion());
         this.sources = new NodeSources(
                 settings, sinks.deadLetters(), new ClusterSourceStore(administration.state(), backend::dataId));
@@ -144,13 +154,14 @@ final class NodeParts {
                 settings.nodeName(),
                 metrics.meters(),
                 wallClock::millisAt);
-        load.dropOnlyIf(() -> administration.state().pending().isEmpty());
+        load.dropOnlyIf(() -> administration.state().pending().isEmpty() && retention.isChecked());
         this.management = new ManagementPort(
                 managementVertx,
                 settings,
                 metrics,
                 passwords,
                 administration,
+                retention.check(),
                 sinks,
                 groups,
                 sources.sources(),

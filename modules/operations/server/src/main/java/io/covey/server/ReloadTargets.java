@@ -101,7 +101,13 @@ record ReloadTargets(NodeParts node) implements Reload.Reloadable {
             applySinks.run();
             applySources.run();
             node.administration.state().settingsChanged(); // the groups have been applied too
+            node.retention.settingsChanged();
         };
+    }
+
+    @Override
+    public void requireNoLoss(Configuration before, Configuration after) {
+        node.retention.requireNoLoss(before, after);
     }
 
     @Override

@@ -92,14 +92,14 @@ class RunningReloadTest {
                 assertThat(values(node.effective())).as("undoing " + assignment).isEqualTo(started);
             }
             assertThat(applied).hasSizeGreaterThan(50).allMatch(Configuration::isReloadable);
-            assertThat(waiting).hasSizeGreaterThan(100).contains("mqtt.session.expiry.max");
+            assertThat(waiting).hasSizeGreaterThan(100).contains("mqtt.session.expiry.default-when-absent");
         }
     }
 
     @Test
     void anOverrideAppliesNoPendingEditAndTheStatusNamesWhatWaitsForARestart() throws Exception {
         try (ManagedNode node = new ManagedNode(data)) {
-            node.reload("mqtt.connections=500", "mqtt.session.expiry.max=2");
+            node.reload("mqtt.connections=500", "mqtt.session.expiry.default-when-absent=2");
             node.edit("mqtt.connections=600", "mqtt.queue.messages=not a number");
 
             node.api("PATCH", "configuration", JsonObject.of("mqtt.topic-levels", "20"));
@@ -107,22 +107,22 @@ class RunningReloadTest {
             assertThat(values(node.effective()))
                     .containsEntry("mqtt.connections", "500")
                     .containsEntry("mqtt.topic-levels", "20")
-                    .doesNotContainEntry("mqtt.session.expiry.max", "2");
+                    .doesNotContainEntry("mqtt.session.expiry.default-when-absent", "2");
             assertThat(node.api("GET", "nodes", "")
                             .getJsonArray("nodes")
                             .getJsonObject(0)
                             .getJsonArray("restartRequired"))
-                    .containsExactly("mqtt.session.expiry.max");
+                    .containsExactly("mqtt.session.expiry.default-when-absent");
             assertThat(List.of(
                             JsonObject.of("settings", JsonObject.of("mqtt.queue.messages", "100")),
                             JsonObject.of("role", JsonObject.of("name", "meter", "rules", List.of("allow publish a")))))
                     .allSatisfy(change -> assertThat(
                                     node.api("POST", "preview", change).encode())
                             .contains("\"restartRequired\":[]"));
-            node.edit("mqtt.session.expiry.max=2");
+            node.edit("mqtt.session.expiry.default-when-absent=2");
             assertThat(node.api("POST", "preview", JsonObject.of("reload", "local"))
                             .encode())
-                    .contains("\"restartRequired\":[\"mqtt.session.expiry.max\"]");
+                    .contains("\"restartRequired\":[\"mqtt.session.expiry.default-when-absent\"]");
         }
     }
 

@@ -108,12 +108,50 @@ class AbandonedSessionsTest {
         assertThat(node.terminate()).isZero();
 
         start("mqtt.queue.messages=5", "mqtt.queue.overflow=drop-newest", "mqtt.session.expiry.max=3600");
+        assertThat(session("old")).as("until the operator confirms").contains("\"messages\":20,");
+        confirmFile();
         Waiting.until("the queue is cut", () -> session("old").contains("\"messages\":5,"));
-        assertThat(session("old")).contains("\"expirySeconds\":3600");
+        Waiting.until("the expiry is lowered", () -> session("old").contains("\"expirySeconds\":3600"));
         assertThat(node.terminate()).isZero();
 
+        Thread.sleep(1_000);
         start("mqtt.session.expiry.max=1");
+        assertThat(session("old")).contains("\"messages\":5,");
+        confirmFile();
         Waiting.until("the session has expired", () -> session("old").contains("nosessionforthisclientid"));
+    }
+
+    @Test
+    void aStartKeepsTheHistoryAndTheRowsThatItsFileWouldLose() throws Exception {
+        String group = "groups.jobs.filter=jobs";
+        String[] sink = {"sinks.copy.type=republish", "sinks.copy.topics=jobs"};
+        assertThat(node.terminate()).isZero();
+        start(group, "groups.jobs.history=7d", sink[0], sink[1], "sinks.copy.topic=first", "sinks.copy.paused=true");
+        try (Wire publisher = connect("publisher", true)) {
+            publisher.publish("jobs", "job", 1);
+        }
+        assertThat(node.terminate()).isZero();
+
+        start(group, "groups.jobs.history=0");
+        assertThat(node.log()).contains("groups.jobs: up to 1 history message would be deleted");
+        assertThat(node.terminate()).isZero();
+
+        start(group, "groups.jobs.history=0", sink[0], sink[1], "sinks.copy.topic=second");
+        assertThat(node.get("/api/v1/groups/jobs")).contains("\"historySeconds\" : 604800", "\"messages\" : 1");
+        assertThat(node.get("/api/v1/sinks/copy")).contains("\"paused\" : true");
+    }
+
+    private void confirmFile() throws Exception {
+        CoveyCommand.run(
+                0,
+                "",
+                List.of(
+                        "configuration",
+                        "--reset",
+                        "mqtt",
+                        "--yes",
+                        "--management",
+                        "127.0.0.1:" + node.managementPort()));
     }
 
     private String session(String clientId) {

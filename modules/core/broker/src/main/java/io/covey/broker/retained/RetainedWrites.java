@@ -110,7 +110,8 @@ public final class RetainedWrites {
      * @param deletion the empty message
      * @param handler receives {@link Result.Fenced} if the topic has another message or none
      */
-    public void deleteUnchanged(int topicPartition, Message deletion, long publishedAtMillis, Consumer<Result> handler) {
+    public void deleteUnchanged(
+            int topicPartition, Message deletion, long publishedAtMillis, Consumer<Result> handler) {
         if (!status.hasFormat(FormatVersion.CONDITIONAL_RETAINED_DELETIONS)) {
             store(topicPartition, deletion, null, OnRejection.KEEP_OLD, handler);
             return;

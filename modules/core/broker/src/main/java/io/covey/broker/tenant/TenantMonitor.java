@@ -191,7 +191,9 @@ public final class TenantMonitor {
 
     private boolean mustEvict(TenantStatus tenant) {
         TenantQuota quota = quotas.of(tenant.tenant());
-        return quota.evicts() && quota.isReached(TenantResource.QUEUED_BYTES, tenant.ownQueuedBytes());
+        return state.isConfigured()
+                && quota.evicts()
+                && quota.isReached(TenantResource.QUEUED_BYTES, tenant.ownQueuedBytes());
     }
 
     private Map<TenantResource, Long> enforced() {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 @Doc("what a dry run has found, or what this request has removed")
 public record Effect(
         @Doc(
-                "the numbers by kind: clients, sessions, messages, retained, delayed, deadLetters, history, groups, users, roles, tokens or records")
+                "the numbers by kind: clients, sessions, messages, retained, delayed, deadLetters, history, withheld, groups, users, roles, tokens or records")
         Map<String, Long> counts,
 
         @Doc("after a dry run, the value of the parameter confirm; absent if a partition did not respond")
@@ -34,6 +34,7 @@ public record Effect(
     public static final String DELAYED = "delayed";
     public static final String DEAD_LETTERS = "deadLetters";
     public static final String HISTORY = "history";
+    public static final String WITHHELD = "withheld";
     public static final String GROUPS = "groups";
     public static final String USERS = "users";
     public static final String ROLES = "roles";
@@ -57,7 +58,7 @@ public record Effect(
     /** Describes the number of one kind. */
     public static String describe(String kind, long count) {
         String plural = switch (kind) {
-            case RETAINED, DELAYED, HISTORY -> kind + " messages";
+            case RETAINED, DELAYED, HISTORY, WITHHELD -> kind + " messages";
             case DEAD_LETTERS -> "dead letters";
             default -> kind;
         };

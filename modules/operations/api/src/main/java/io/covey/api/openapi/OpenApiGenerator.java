@@ -124,15 +124,13 @@ public final class OpenApiGenerator {
                 endpoint.parameters().stream().anyMatch(field -> field.name().equals("confirm"));
         String precondition = endpoint.documentation().responses().get(PRECONDITION_FAILED);
         if (precondition != null && (!takesConfirm || precondition.contains("If-Match"))) {
-            operation
-                    .withArrayProperty("parameters")
-                    .addObject()
-                    .put("name", "If-Match")
-                    .put("in", "header")
-                    .put("required", false)
-                    .put("description", "an ETag from an earlier read; nothing is changed unless it is still current")
-                    .putObject("schema")
-                    .put("type", "string");
+            addHeader(
+                    operation,
+                    "If-Match",
+                    "an ETag from an earlier read; nothing is changed unless it is still current");
+        }
+        if (precondition != null && precondition.contains("If-None-Match")) {
+            addHeader(operation, "If-None-Match", "*, to create the subject only if it does not exist");
         }
         if (endpoint.documentation().returnsEntityTag()) {
             operation
@@ -144,6 +142,18 @@ public final class OpenApiGenerator {
                     .putObject("schema")
                     .put("type", "string");
         }
+    }
+
+    private static void addHeader(ObjectNode operation, String name, String description) {
+        operation
+                .withArrayProperty("parameters")
+                .addObject()
+                .put("name", name)
+                .put("in", "header")
+                .put("required", false)
+                .put("description", description)
+                .putObject("schema")
+                .put("type", "string");
     }
 
     private ObjectNode parameter(ApiField field, boolean isInPath) {

@@ -90,7 +90,8 @@ public final class ImportFile {
             return this;
         }
         // The line may have a password, and the output of a script is often logged.
-        String reading = Terminal.isInteractive() ? "reads: " + nonAsciiLine : "has the characters " + nonAscii(nonAsciiLine);
+        String reading =
+                Terminal.isInteractive() ? "reads: " + nonAsciiLine : "has the characters " + nonAscii(nonAsciiLine);
         System.err.println(Terminal.printable("covey: in " + charset + ", line " + nonAsciiNumber + " " + reading));
         if (!confirmed && !(Terminal.isInteractive() && Terminal.confirm("Is that correct?"))) {
             throw new ConfigurationException(

@@ -37,9 +37,12 @@ public final class UserUpload {
     private final ManagementClient client;
     private final ImportFile file;
     private final Function<String, UserImport> body;
+    private final boolean withNewMessages;
 
     /** Creates the upload of a file, for which {@code body} wraps the text of each request. */
-    public UserUpload(ManagementClient client, ImportFile file, Function<String, UserImport> body) {
+    public UserUpload(
+            ManagementClient client, ImportFile file, Function<String, UserImport> body, boolean withNewMessages) {
+        this.withNewMessages = withNewMessages;
         this.client = client;
         this.file = file;
         this.body = body;
@@ -64,7 +67,9 @@ public final class UserUpload {
     private UsersImported request(String text, Confirmation confirmation, boolean prune) throws InterruptedException {
         for (int attempt = 1; ; attempt++) {
             try {
-                return client.send(UsersApi.IMPORT, new UserImportRequest(confirmation, prune, body.apply(text)))
+                return client.send(
+                                UsersApi.IMPORT,
+                                new UserImportRequest(confirmation, prune, withNewMessages, body.apply(text)))
                         .value();
             } catch (ConfigurationException failed) {
                 if (attempt == ATTEMPTS_MAX

@@ -19,7 +19,8 @@ final class BridgeSessions {
     static Optional<Path> findConfiguration(Path database) {
         Path file = database.toAbsolutePath().normalize();
         return Stream.concat(
-                        Stream.of(file.resolveSibling("mosquitto.conf"), file.resolveSibling("../config/mosquitto.conf")),
+                        Stream.of(
+                                file.resolveSibling("mosquitto.conf"), file.resolveSibling("../config/mosquitto.conf")),
                         file.startsWith(PACKAGE_DATA) ? Stream.of(PACKAGE_CONFIGURATION) : Stream.empty())
                 .map(Path::normalize)
                 .filter(Files::isRegularFile)

@@ -101,7 +101,8 @@ public final class DatabaseImport {
         }
     }
 
-    private int run(MosquittoDatabase database, Predicate<String> bridges, String importId) throws InterruptedException {
+    private int run(MosquittoDatabase database, Predicate<String> bridges, String importId)
+            throws InterruptedException {
         ManagementClient client = node.client(TIMEOUT);
         ImportPass result = convert(database, bridges, new ImportPass(client, importId, true));
         boolean stops = result.hasProblems() && !partial;
@@ -128,7 +129,8 @@ public final class DatabaseImport {
         return result.hasProblems() ? OperatorCommand.INCOMPLETE : 0;
     }
 
-    private ImportPass convert(MosquittoDatabase database, Predicate<String> bridges, ImportPass pass) throws InterruptedException {
+    private ImportPass convert(MosquittoDatabase database, Predicate<String> bridges, ImportPass pass)
+            throws InterruptedException {
         List<SessionSelection> patterns = excluded.stream()
                 .map(each -> new SessionSelection(each, true, 0))
                 .toList();

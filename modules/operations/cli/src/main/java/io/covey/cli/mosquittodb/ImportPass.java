@@ -119,7 +119,9 @@ final class ImportPass implements ItemConverter.Target {
             count(DataKind.SUBSCRIPTIONS, status, session.subscriptions().size());
         }
         count(
-                item.clientId() != null ? DataKind.QUEUED : item.kind().equals("retained") ? DataKind.RETAINED : DataKind.UNRELEASED,
+                item.clientId() != null
+                        ? DataKind.QUEUED
+                        : item.kind().equals("retained") ? DataKind.RETAINED : DataKind.UNRELEASED,
                 status,
                 item.messages().size());
         if (!inherits && status.equals("invalid")) {

@@ -88,7 +88,9 @@ final class ItemConverter {
                 target.omit("excluded sessions", 1);
                 target.omit(
                         "messages of excluded sessions",
-                        session.entries().stream().filter(entry -> !entry.isReceived()).count());
+                        session.entries().stream()
+                                .filter(entry -> !entry.isReceived())
+                                .count());
             } else {
                 convert(session);
                 session.entries().stream()
@@ -98,7 +100,9 @@ final class ItemConverter {
         }
         for (long id : database.retained()) {
             Chunks.StoredMessage message = database.message(id);
-            if (message != null && (message.topic().startsWith("$SYS/") || !message.payload().hasRemaining())) {
+            if (message != null
+                    && (message.topic().startsWith("$SYS/")
+                            || !message.payload().hasRemaining())) {
                 target.omit("retained messages that are empty or under $SYS", 1);
             } else {
                 addSingle(DataKind.RETAINED, id, "");
@@ -175,7 +179,13 @@ final class ItemConverter {
         target.reject(
                 "the session " + Chunks.shown(session.client().clientId()),
                 reason,
-                Map.of(DataKind.SESSIONS, 1, DataKind.SUBSCRIPTIONS, session.subscriptions().size(), DataKind.QUEUED, unsent));
+                Map.of(
+                        DataKind.SESSIONS,
+                        1,
+                        DataKind.SUBSCRIPTIONS,
+                        session.subscriptions().size(),
+                        DataKind.QUEUED,
+                        unsent));
     }
 
     /** Splits a queue into at least one part. */

@@ -147,20 +147,16 @@ final class MosquittoDatabase {
                 }
             }
             case Chunks.MESSAGE ->
-                Chunks.require(
-                        messages.put(storedMessage(body).id(), offset) == null, "two messages have the same id");
+                Chunks.require(messages.put(storedMessage(body).id(), offset) == null, "two messages have the same id");
             case Chunks.CLIENT -> {
                 Offsets own = new Offsets();
                 own.add(offset);
-                Chunks.require(
-                        clients.put(client(body).clientId(), own) == null,
-                        "two clients have the same id");
+                Chunks.require(clients.put(client(body).clientId(), own) == null, "two clients have the same id");
             }
             case Chunks.QUEUE_ENTRY ->
                 Chunks.require(addTo(queueEntry(body).clientId(), offset), "the client of a queued message is missing");
             // Mosquitto also saves the subscriptions of some connected clients whose sessions it does not save.
-            case Chunks.SUBSCRIPTION ->
-                orphans += addTo(subscription(body).clientId(), offset) ? 0 : 1;
+            case Chunks.SUBSCRIPTION -> orphans += addTo(subscription(body).clientId(), offset) ? 0 : 1;
             case Chunks.RETAINED -> {
                 Chunks.retained(body);
                 retained.add(offset);

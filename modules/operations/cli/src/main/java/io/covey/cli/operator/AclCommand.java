@@ -10,6 +10,7 @@ import io.covey.api.ConfigurationApi;
 import io.covey.api.ConfigurationApi.ProposedChange;
 import io.covey.api.ConfigurationApi.SettingsChanged;
 import io.covey.api.ConfigurationApi.SettingsPatch;
+import io.covey.api.confirm.ChangeConfirmation;
 import io.covey.cli.rest.ApiResponse;
 import io.covey.cli.rest.ChangePreview;
 import io.covey.cli.terminal.Table;
@@ -96,7 +97,12 @@ public final class AclCommand extends AdminCommand {
         return switch (action) {
             case LIST -> list();
             case ADD, REMOVE -> change();
-            case RESET -> preview.run(client(), json(), ProposedChange.ofReset(KEY), () -> resetOverride(KEY));
+            case RESET ->
+                preview.run(
+                        client(),
+                        json(),
+                        ProposedChange.ofReset(KEY),
+                        confirmation -> resetOverride(KEY, confirmation));
             case PUBLISH, SUBSCRIBE -> test();
         };
     }
@@ -145,7 +151,7 @@ public final class AclCommand extends AdminCommand {
                 client(),
                 json(),
                 ProposedChange.ofSettings(Map.of(KEY, String.join("; ", edited(given, first, first)))),
-                () -> save(given, first));
+                confirmation -> save(given, first, confirmation));
     }
 
     private List<String> edited(String given, Acl first, Acl current) {
@@ -159,13 +165,20 @@ public final class AclCommand extends AdminCommand {
     }
 
     /** Edits the list of rules, and starts again if another operator has changed it meanwhile. */
-    private int save(String given, Acl first) throws InterruptedException {
+    private int save(String given, Acl first, ChangeConfirmation confirmation) throws InterruptedException {
+        String rejected = "";
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             Acl before = attempt == 0 ? first : client().send(AclApi.SHOW).value();
+            if (confirmation.confirm() != null
+                    && before.version().equals(rejected)) { // then status 412 was about the preview
+                throw new ConfigurationException(
+                        "the change would now affect more than its preview; nothing was changed; repeat the command");
+            }
+            rejected = before.version();
             List<String> rules = edited(given, first, before);
             Optional<ApiResponse<SettingsChanged>> saved = client().sendIfMatch(
                             ConfigurationApi.OVERRIDE,
-                            new SettingsPatch(Map.of(KEY, String.join("; ", rules))),
+                            new SettingsPatch(Map.of(KEY, String.join("; ", rules)), confirmation),
                             before.version());
             if (saved.isPresent()) {
                 if (before.file().isEmpty() && before.rules().isEmpty() && !before.refusesWithoutRules()) {

@@ -4,6 +4,7 @@ import io.covey.api.ChangeStatus;
 import io.covey.api.ConfigurationApi;
 import io.covey.api.ConfigurationApi.ResetRequest;
 import io.covey.api.ConfigurationApi.SettingsChanged;
+import io.covey.api.confirm.ChangeConfirmation;
 import io.covey.cli.rest.ApiResponse;
 import java.time.Duration;
 import java.util.List;
@@ -32,8 +33,9 @@ abstract class AdminCommand extends OperatorCommand {
     }
 
     /** Removes the runtime override of a key or section. Returns the exit status. */
-    int resetOverride(String key) throws InterruptedException {
-        ApiResponse<SettingsChanged> response = client().send(ConfigurationApi.RESET, new ResetRequest(key));
+    int resetOverride(String key, ChangeConfirmation confirmation) throws InterruptedException {
+        ApiResponse<SettingsChanged> response =
+                client().send(ConfigurationApi.RESET, new ResetRequest(key, confirmation));
         return report(response, response.value().status(), "reset " + key);
     }
 

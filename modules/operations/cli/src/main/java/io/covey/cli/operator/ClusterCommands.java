@@ -26,6 +26,7 @@ import io.covey.api.DiagnosisApi.TraceQuery;
 import io.covey.api.ExportApi;
 import io.covey.api.ExportApi.StateImported;
 import io.covey.api.binding.ApiJson;
+import io.covey.api.confirm.ChangeConfirmation;
 import io.covey.cli.rest.ApiResponse;
 import io.covey.cli.rest.ChangePreview;
 import io.covey.cli.terminal.Table;
@@ -196,7 +197,7 @@ public final class ClusterCommands {
                     throw new ConfigurationException("--reset cannot be combined with KEY arguments");
                 }
                 String key = reset;
-                return preview.run(client(), json(), ProposedChange.ofReset(key), () -> resetOverride(key));
+                return preview.run(client(), json(), ProposedChange.ofReset(key), given -> resetOverride(key, given));
             }
             Map<String, String> changes = new LinkedHashMap<>();
             for (String key : keys) {
@@ -214,7 +215,8 @@ public final class ClusterCommands {
                         "KEY and KEY=VALUE arguments cannot be combined; use KEY to show settings, or KEY=VALUE"
                                 + " to change them");
             }
-            return preview.run(client(), json(), ProposedChange.ofSettings(changes), () -> change(this, changes));
+            return preview.run(
+                    client(), json(), ProposedChange.ofSettings(changes), given -> change(this, changes, given));
         }
 
         private int importAll(Path file) throws InterruptedException {
@@ -227,11 +229,11 @@ public final class ClusterCommands {
                     json(),
                     ProposedChange.ofSettings(ExportFile.settings(document)),
                     ExportFile.otherSections(document),
-                    () -> send(document));
+                    given -> send(document, given));
         }
 
-        private int send(JsonObject document) throws InterruptedException {
-            ApiResponse<StateImported> response = client().sendDocument(ExportApi.IMPORT, document);
+        private int send(JsonObject document, ChangeConfirmation given) throws InterruptedException {
+            ApiResponse<StateImported> response = client().sendDocument(ExportApi.IMPORT, document, given);
             List<String> ignored = response.value().ignored();
             if (ignored != null) {
                 System.err.println(
@@ -281,9 +283,10 @@ public final class ClusterCommands {
     }
 
     /** Changes settings on all nodes. Returns the exit status. */
-    private static int change(AdminCommand command, Map<String, String> changes) throws InterruptedException {
+    private static int change(AdminCommand command, Map<String, String> changes, ChangeConfirmation given)
+            throws InterruptedException {
         ApiResponse<SettingsChanged> response =
-                command.client().send(ConfigurationApi.OVERRIDE, new SettingsPatch(changes));
+                command.client().send(ConfigurationApi.OVERRIDE, new SettingsPatch(changes, given));
         ChangeStatus status = response.value().status();
         if (!status.survivesRestart()) {
             System.err.println("covey: the cluster cannot store the change now; a node loses it when it restarts");
@@ -318,8 +321,9 @@ public final class ClusterCommands {
             return preview.run(client(), json(), ProposedChange.ofReload(local), this::reload);
         }
 
-        private int reload() throws InterruptedException {
-            ApiResponse<ReloadResult> response = client().send(ConfigurationApi.RELOAD, new ReloadRequest(local));
+        private int reload(ChangeConfirmation given) throws InterruptedException {
+            ApiResponse<ReloadResult> response =
+                    client().send(ConfigurationApi.RELOAD, new ReloadRequest(local, given));
             ReloadResult result = response.value();
             if (json()) {
                 System.out.println(response.text());
@@ -347,7 +351,7 @@ public final class ClusterCommands {
         @Override
         public Integer call() throws InterruptedException {
             if (level != null) {
-                return change(this, Map.of("log.level", level));
+                return change(this, Map.of("log.level", level), ChangeConfirmation.NONE);
             }
             ApiResponse<NodeSettings> response = client().send(ConfigurationApi.SHOW, new NodeQuery(null));
             response.value().settings().stream()

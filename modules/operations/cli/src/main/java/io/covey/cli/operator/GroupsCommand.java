@@ -2,6 +2,7 @@ package io.covey.cli.operator;
 
 import static io.covey.cli.terminal.Terminal.printable;
 
+import io.covey.api.ConfigurationApi.ProposedChange;
 import io.covey.api.DeadLettersApi;
 import io.covey.api.GroupsApi;
 import io.covey.api.GroupsApi.DeclareRequest;
@@ -13,8 +14,10 @@ import io.covey.api.GroupsApi.GroupDeletion;
 import io.covey.api.GroupsApi.GroupOwner;
 import io.covey.api.GroupsApi.GroupPath;
 import io.covey.api.binding.ApiJson;
+import io.covey.api.confirm.ChangeConfirmation;
 import io.covey.cli.groups.RewindOptions;
 import io.covey.cli.rest.ApiResponse;
+import io.covey.cli.rest.ChangePreview;
 import io.covey.cli.rest.ConfirmOptions.Outcome;
 import io.covey.cli.terminal.Table;
 import io.covey.config.ConfigurationException;
@@ -58,6 +61,9 @@ public final class GroupsCommand extends AdminCommand {
 
     @Option(names = "--force", description = "confirm the deletion of the group's messages, dead letters and history")
     boolean force;
+
+    @Option(names = "--yes", description = "with declare: confirm the deletion of stored messages without being asked")
+    boolean yes;
 
     @Option(
             names = "--owner",
@@ -198,12 +204,13 @@ public final class GroupsCommand extends AdminCommand {
     public Integer call() throws InterruptedException {
         String action = second == null ? "" : String.valueOf(first);
         String name = second == null ? first : second;
-        long letterActions = deadLetters.countActions(action.equals("delete") || rewind.rewinds());
+        long letterActions = deadLetters.countActions(!action.isEmpty() || rewind.rewinds());
         int rewindActions = rewind.countActions();
         String rewoundFilter = rewind.rewinds() ? settings.remove("filter") : null;
         if (!List.of("", "declare", "delete").contains(action)
                 || letterActions + rewindActions + (owner == null ? 0 : 1) > (action.isEmpty() && name != null ? 1 : 0)
                 || (!settings.isEmpty() && !action.equals("declare"))
+                || (yes && !action.equals("declare"))
                 || (force && !action.equals("delete"))) {
             throw new ConfigurationException(
                     "expected `declare NAME` with settings, `delete NAME [--force]`, or a"
@@ -301,7 +308,20 @@ public final class GroupsCommand extends AdminCommand {
     }
 
     private int declare(String name) throws InterruptedException {
-        ApiResponse<GroupDeclared> response = client().send(GroupsApi.DECLARE, new DeclareRequest(name, settings));
+        ChangePreview preview = ChangePreview.of(deadLetters.confirm, yes);
+        if (settings.isEmpty() && preview.isDryRun()) {
+            throw new ConfigurationException("--dry-run requires a setting");
+        }
+        Map<String, String> keys = new LinkedHashMap<>();
+        settings.forEach((key, value) -> keys.put("groups." + name + "." + key, value));
+        return !settings.isEmpty() && (preview.isAwaited() || yes)
+                ? preview.run(client(), json(), ProposedChange.ofSettings(keys), given -> declare(name, given))
+                : declare(name, preview.confirmation());
+    }
+
+    private int declare(String name, ChangeConfirmation given) throws InterruptedException {
+        ApiResponse<GroupDeclared> response =
+                client().send(GroupsApi.DECLARE, new DeclareRequest(name, settings, given));
         return report(
                 response,
                 response.value().status(),

@@ -75,20 +75,23 @@ public final class RolesCommand extends AdminCommand {
                         client(),
                         json(),
                         ProposedChange.of(new ProposedRole(role, nonEmpty(rules))),
-                        () -> report(
+                        given -> report(
                                 client().send(
                                                 UsersApi.SAVE_ROLE,
-                                                new RoleUpdate(role, new RoleFields(nonEmpty(rules)))),
+                                                new RoleUpdate(role, new RoleFields(nonEmpty(rules)), given)),
                                 "saved the role " + name))
                 : delete(new RolePath(role));
     }
 
     /** A role can be deleted only if no user has it, so the deletion affects no client. */
     private int delete(RolePath role) throws InterruptedException {
+        if (preview.confirmation().confirm() != null) {
+            throw new ConfigurationException("--confirm requires the action set");
+        }
         ChangePreview.Change deletion =
-                () -> report(client().send(UsersApi.DELETE_ROLE, role), "deleted the role " + name);
+                _ -> report(client().send(UsersApi.DELETE_ROLE, role), "deleted the role " + name);
         if (!preview.isDryRun()) {
-            return deletion.make();
+            return deletion.make(preview.confirmation());
         }
         client().send(UsersApi.SHOW_ROLE, role); // fails if there is no such role
         long users = client().send(UsersApi.LIST, new UserQuery(null, 1, null, role.role()))

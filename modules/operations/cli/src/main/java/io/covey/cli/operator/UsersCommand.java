@@ -23,6 +23,7 @@ import io.covey.api.UsersApi.UserSaved;
 import io.covey.api.UsersApi.UserUpdate;
 import io.covey.api.UsersApi.UsersImported;
 import io.covey.api.binding.ApiJson;
+import io.covey.api.confirm.ChangeConfirmation;
 import io.covey.api.confirm.Confirmation;
 import io.covey.api.confirm.Effect;
 import io.covey.auth.provider.AttributePairs;
@@ -119,13 +120,6 @@ public final class UsersCommand extends AdminCommand {
     @Option(names = "--prune", description = "with import: delete the stored users and roles that the file lacks")
     boolean prune;
 
-    @Option(
-            names = "--confirm",
-            paramLabel = "TOKEN",
-            description = "with delete or --prune: delete only what the dry run that printed this token has listed")
-    @Nullable
-    String confirm;
-
     @Option(names = "--password-stdin", description = "read the password from the first line of standard input")
     boolean fromStandardInput;
 
@@ -188,8 +182,8 @@ public final class UsersCommand extends AdminCommand {
         if (action != Action.IMPORT && action != Action.CHANGE && action != Action.DELETE) {
             preview.requireUnused("the action import, change or delete");
         }
-        if (confirm != null && !prune && action != Action.DELETE) {
-            throw new ConfigurationException("--confirm requires --prune, or the action delete");
+        if (preview.confirmation().confirm() != null && action == Action.IMPORT && !prune) {
+            throw new ConfigurationException("--confirm requires --prune, or the action change or delete");
         }
         return switch (action) {
             case LIST -> list();
@@ -268,7 +262,7 @@ public final class UsersCommand extends AdminCommand {
         String password =
                 noPassword ? null : new String(PasswordCommand.password(fromStandardInput), StandardCharsets.UTF_8);
         ApiResponse<UserSaved> response = client().sendIfMatch(
-                        UsersApi.SAVE, new UserUpdate(user, fields(password)), version)
+                        UsersApi.SAVE, new UserUpdate(user, fields(password), ChangeConfirmation.NONE), version)
                 .orElseThrow(() -> new ConfigurationException(
                         "the user " + user + " has just been changed by another request; nothing was saved; retry"));
         if (existing == null) {
@@ -312,8 +306,8 @@ public final class UsersCommand extends AdminCommand {
             throw new ConfigurationException("the action change requires --rule or --role, or --attribute");
         }
         UserFields fields = fields(null);
-        ChangePreview.Change save =
-                () -> reportSaved(client().send(UsersApi.SAVE, new UserUpdate(user, fields)), "saved the user " + user);
+        ChangePreview.Change save = given -> reportSaved(
+                client().send(UsersApi.SAVE, new UserUpdate(user, fields, given)), "saved the user " + user);
         // A script that changes thousands of users would otherwise examine all clients for each of them.
         return preview.isNeeded()
                 ? preview.run(
@@ -321,14 +315,14 @@ public final class UsersCommand extends AdminCommand {
                         json(),
                         ProposedChange.of(new ProposedUser(user, fields.rules(), fields.roles(), fields.attributes())),
                         save)
-                : save.make();
+                : save.make(preview.confirmation());
     }
 
     private int delete() throws InterruptedException {
-        if (!preview.isDryRun() && (confirm != null || !preview.isAwaited())) {
-            return delete(confirm);
+        if (preview.confirmation().confirm() != null || !preview.isAwaited()) {
+            return delete(preview.confirmation());
         }
-        UserDeleted found = send(new Confirmation(true, confirm)).value();
+        UserDeleted found = send(Confirmation.DRY_RUN, false).value();
         Effect effect = Objects.requireNonNull(found.effect());
         Map<String, Long> counts = new LinkedHashMap<>(Map.of(Effect.CLIENTS, countClients(user())));
         counts.putAll(effect.counts());
@@ -337,19 +331,20 @@ public final class UsersCommand extends AdminCommand {
             Objects.requireNonNullElse(found.sessions(), List.<String>of())
                     .forEach(clientId -> System.out.println("would delete the session " + printable(clientId)));
         }
-        return preview.run(json(), new Effect(counts, effect.confirm(), null), () -> delete(effect.confirm()));
+        return preview.run(json(), new Effect(counts, effect.confirm(), null), this::delete);
     }
 
-    private int delete(@Nullable String token) throws InterruptedException {
-        ApiResponse<UserDeleted> response = send(new Confirmation(false, token));
+    private int delete(ChangeConfirmation given) throws InterruptedException {
+        ApiResponse<UserDeleted> response = send(new Confirmation(false, given.confirm()), given.withNewMessages());
         return report(
                 response,
                 response.value().status(),
                 "deleted the user " + name + describeData(response.value().effect()));
     }
 
-    private ApiResponse<UserDeleted> send(Confirmation step) throws InterruptedException {
-        ApiResponse<UserDeleted> response = client().send(UsersApi.DELETE, new UserDeletion(user(), step));
+    private ApiResponse<UserDeleted> send(Confirmation step, boolean withNewMessages) throws InterruptedException {
+        ApiResponse<UserDeleted> response =
+                client().send(UsersApi.DELETE, new UserDeletion(user(), step, withNewMessages));
         String error = response.json().getString("error");
         if (error != null) { // a long request has sent its status before it failed
             throw new ConfigurationException(error);
@@ -415,10 +410,17 @@ public final class UsersCommand extends AdminCommand {
 
     private int importAll(Path file) throws InterruptedException {
         try {
-            ImportFile users = ImportFile.open(file, encoding).confirmEncoding(preview.isDryRun() || preview.isAccepted());
+            ImportFile users =
+                    ImportFile.open(file, encoding).confirmEncoding(preview.isDryRun() || preview.isAccepted());
             UsersImported result = new UserUpload(
-                            client(), users, text -> new UserImport(text, hashAlgorithm, iterations))
-                    .send(new Confirmation(preview.isDryRun(), confirm), prune);
+                            client(),
+                            users,
+                            text -> new UserImport(text, hashAlgorithm, iterations),
+                            preview.confirmation().withNewMessages())
+                    .send(
+                            new Confirmation(
+                                    preview.isDryRun(), preview.confirmation().confirm()),
+                            prune);
             Effect pruned = result.effect();
             if (!json() && pruned != null && pruned.confirm() != null) {
                 System.err.println(

@@ -10,6 +10,7 @@ import io.covey.api.ConfigurationApi.ProposedChange;
 import io.covey.api.ConfigurationApi.Release;
 import io.covey.api.SessionsApi;
 import io.covey.api.binding.ApiJson;
+import io.covey.api.confirm.ChangeConfirmation;
 import io.covey.api.confirm.Confirmation;
 import io.covey.api.confirm.Effect;
 import io.covey.bucket.model.SessionKind;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Reports the effect of a change of settings or rules before it is made, and on a terminal asks whether to make a harmful one. */
@@ -36,8 +38,20 @@ public final class ChangePreview {
 
     @Option(
             names = "--yes",
-            description = "confirm the effect without being asked")
+            description = "confirm the effect without being asked; a script needs it to delete stored messages")
     boolean yes;
+
+    @Option(
+            names = "--confirm",
+            paramLabel = "TOKEN",
+            description = "affect only what the dry run that printed this token has covered")
+    @Nullable
+    String token;
+
+    @Option(
+            names = "--with-new-messages",
+            description = "also accept the effect on messages that arrive or age after the preview")
+    boolean withNewMessages;
 
     @Option(
             names = "--discard-withheld",
@@ -46,13 +60,34 @@ public final class ChangePreview {
 
     /** Makes a change, and returns the exit status. */
     public interface Change {
-        int make() throws InterruptedException;
+        int make(ChangeConfirmation confirmation) throws InterruptedException;
+    }
+
+    /** Returns the preview for a command whose other actions have these options. */
+    public static ChangePreview of(ConfirmOptions options, boolean yes) {
+        ChangePreview preview = new ChangePreview();
+        preview.dryRun = options.dryRun;
+        preview.token = options.token;
+        preview.withNewMessages = options.withNewMessages;
+        preview.yes = yes;
+        return preview;
+    }
+
+    /** Returns the confirmation that the command line has. */
+    public ChangeConfirmation confirmation() {
+        if (token != null && (dryRun || discardWithheld)) {
+            throw new ConfigurationException("--confirm cannot be combined with --dry-run or --discard-withheld");
+        }
+        return new ChangeConfirmation(token, withNewMessages);
     }
 
     /** Refuses the options for an action that changes nothing that has a preview. */
     public void requireUnused(String expected) {
         if (dryRun || yes) {
             throw new ConfigurationException("--dry-run and --yes require " + expected);
+        }
+        if (token != null || withNewMessages) {
+            throw new ConfigurationException("--confirm and --with-new-messages require " + expected);
         }
         requireNoDiscard(expected);
     }
@@ -98,6 +133,9 @@ public final class ChangePreview {
     public int run(
             ManagementClient client, boolean json, ProposedChange proposed, List<String> notEvaluated, Change change)
             throws InterruptedException {
+        if (confirmation().confirm() != null) {
+            return change.make(confirmation());
+        }
         boolean isNeeded = isNeeded();
         PreviewRequest request =
                 new PreviewRequest(isNeeded ? ConfigurationApi.PREVIEW_SECONDS_MAX : SCRIPT_SECONDS, proposed);
@@ -108,8 +146,8 @@ public final class ChangePreview {
             if (isNeeded) {
                 throw failed;
             }
-            // A script continues whatever the preview says, also on a node that a rolling upgrade has not reached yet.
-            int status = change.make();
+            // A script continues, because the node itself rejects a change that would delete stored messages.
+            int status = change.make(ChangeConfirmation.NONE);
             System.err.println("covey: the effect could not be previewed: " + failed.getMessage());
             return status;
         }
@@ -127,19 +165,26 @@ public final class ChangePreview {
             return reportDryRun(json, response);
         }
         describe(effect).forEach(line -> System.err.println("covey: " + line));
-        Change whole = discardWithheld && effect.failed().isEmpty()
-                ? () -> discardAndMake(client, request, effect, change)
-                : change;
-        if (!isAwaited() || !needsConfirmation(effect)) {
-            return whole.make(); // reports its errors and warnings itself
+        if (isAwaited() && needsConfirmation(effect)) {
+            printProblems(effect); // otherwise the change reports its errors and warnings itself
+            if (!isApproved()) {
+                return INCOMPLETE;
+            }
         }
-        printProblems(effect);
-        return ask(whole);
+        if (discardWithheld && effect.failed().isEmpty()) {
+            discard(client, request, effect);
+        }
+        String confirm = effect.effect() == null ? null : effect.effect().confirm();
+        if (isAwaited()) {
+            return change.make(new ChangeConfirmation(confirm, withNewMessages));
+        }
+        // With --yes, nobody has read the numbers, so they need not hold.
+        return change.make(
+                yes && effect.confirmationRequired() ? new ChangeConfirmation(confirm, true) : ChangeConfirmation.NONE);
     }
 
     /** A preview lists a limited number of sessions, so it is repeated until it has listed all. */
-    private static int discardAndMake(
-            ManagementClient client, PreviewRequest request, ChangeEffect first, Change change)
+    private static void discard(ManagementClient client, PreviewRequest request, ChangeEffect first)
             throws InterruptedException {
         for (ChangeEffect effect = first;
                 ;
@@ -168,7 +213,7 @@ public final class ChangePreview {
                 System.err.println("covey: discarded the withheld messages of " + count(clientIds.size(), "session"));
             }
             if (release == null || (release.sessions() == clientIds.size() && !effect.timedOut())) {
-                return change.make();
+                return;
             }
         }
     }
@@ -195,17 +240,19 @@ public final class ChangePreview {
             }
             return 0;
         }
+        ChangeConfirmation bound = new ChangeConfirmation(effect.confirm(), withNewMessages);
         if (Stream.of(Effect.CLIENTS, Effect.SESSIONS, Effect.DELAYED, Effect.DEAD_LETTERS)
                 .allMatch(kind -> effect.count(kind) == 0)) {
-            return deletion.make();
+            return deletion.make(bound);
         }
         System.err.println("covey: " + text);
-        return ask(deletion);
+        return isApproved() ? deletion.make(bound) : INCOMPLETE;
     }
 
     static boolean needsConfirmation(ChangeEffect effect) {
         return !effect.examples().isEmpty()
                 || effect.droppedMessages() > 0
+                || !effect.stored().isEmpty()
                 || effect.release() != null
                 || !effect.complete()
                 || !effect.notEvaluated().isEmpty()
@@ -213,12 +260,12 @@ public final class ChangePreview {
                 || !effect.warnings().isEmpty();
     }
 
-    private static int ask(Change change) throws InterruptedException {
-        if (Terminal.confirm("Apply the change?")) {
-            return change.make();
+    private static boolean isApproved() {
+        boolean approved = Terminal.confirm("Apply the change?");
+        if (!approved) {
+            System.err.println("covey: nothing was changed");
         }
-        System.err.println("covey: nothing was changed");
-        return INCOMPLETE;
+        return approved;
     }
 
     private static void printProblems(ChangeEffect effect) {
@@ -247,6 +294,10 @@ public final class ChangePreview {
             (lines.isEmpty() ? List.of("no client would be disconnected or denied, and no message dropped") : lines)
                     .forEach(System.out::println);
             System.out.println("dry run, nothing was changed");
+            if (effect.effect() != null && needsConfirmation(effect)) {
+                System.err.println("covey: to affect no more than this, replace --dry-run with --confirm "
+                        + effect.effect().confirm());
+            }
         }
         if (effect.nodes().isEmpty()) {
             throw new ConfigurationException("the change is invalid");
@@ -274,6 +325,7 @@ public final class ChangePreview {
         effect.examples().stream()
                 .limit(EXAMPLES_MAX)
                 .forEach(each -> lines.add(printable("  " + each.clientId() + ": " + describe(each))));
+        effect.stored().forEach(each -> lines.add(printable(each.describe())));
         Release release = effect.release();
         if (release != null && release.sessions() > 0) {
             lines.add("up to " + count(release.messages(), "withheld message") + " of "

@@ -3,15 +3,18 @@ package io.covey.cli.rest;
 import io.covey.api.TokensApi;
 import io.covey.api.binding.ApiJson;
 import io.covey.api.binding.Endpoint;
+import io.covey.api.confirm.ChangeConfirmation;
 import io.covey.config.ConfigurationException;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Optional;
@@ -136,8 +139,13 @@ public final class ManagementClient {
     }
 
     /** Sends a body from a user's file unchanged, so that the node rejects misspelled fields. */
-    public <R> ApiResponse<R> sendDocument(Endpoint<?, R> endpoint, JsonObject body) throws InterruptedException {
-        return exchange(endpoint, endpoint.path(), body);
+    public <R> ApiResponse<R> sendDocument(Endpoint<?, R> endpoint, JsonObject body, ChangeConfirmation given)
+            throws InterruptedException {
+        String query = given.confirm() == null
+                ? ""
+                : "?confirm=" + URLEncoder.encode(given.confirm(), StandardCharsets.UTF_8) + "&withNewMessages="
+                        + given.withNewMessages();
+        return exchange(endpoint, endpoint.path() + query, body);
     }
 
     private <R> ApiResponse<R> exchange(Endpoint<?, R> endpoint, String path, @Nullable JsonObject body)

@@ -34,7 +34,8 @@ class FilePartsTest {
         Path file = Files.writeString(directory.resolve("users.csv"), "user,password\nann,gr\u00FCn\n");
         ImportFile misread = ImportFile.open(file, "windows-1252");
 
-        assertThatThrownBy(() -> misread.confirmEncoding(false)).hasMessageContainingAll("nothing was imported", "--yes");
+        assertThatThrownBy(() -> misread.confirmEncoding(false))
+                .hasMessageContainingAll("nothing was imported", "--yes");
         assertThat(misread.confirmEncoding(true).text()).endsWith("gr\u00C3\u00BCn");
         ImportFile.open(file, null).confirmEncoding(false);
         ImportFile.open(Files.writeString(file, "ann,green\n"), "windows-1252").confirmEncoding(false);

@@ -13,7 +13,23 @@ import org.junit.jupiter.api.Test;
 class ChangePreviewTest {
     private static boolean asks(List<String> warnings, List<NodeError> failed) {
         return ChangePreview.needsConfirmation(new ChangeEffect(
-                0, 0, 0, 0, List.of(), null, true, false, 0, List.of(), warnings, List.of(), failed, Missing.NONE));
+                0,
+                0,
+                0,
+                0,
+                List.of(),
+                null,
+                true,
+                false,
+                0,
+                List.of(),
+                warnings,
+                List.of(),
+                failed,
+                Missing.NONE,
+                List.of(),
+                false,
+                null));
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.covey.admin.StateImport;
 import io.covey.api.ChangeStatus;
 import io.covey.api.ChangeStatus.NodeError;
 import io.covey.api.ConfigurationApi;
+import io.covey.api.ConfigurationApi.ProposedChange;
 import io.covey.api.ConfigurationApi.ResetRequest;
 import io.covey.api.ConfigurationApi.SettingsChanged;
 import io.covey.api.ConfigurationApi.SettingsPatch;
@@ -18,9 +19,10 @@ import io.covey.api.ErrorResponse;
 import io.covey.api.ExportApi;
 import io.covey.api.ExportApi.ExportedState;
 import io.covey.api.ExportApi.ImportCounts;
-import io.covey.api.ExportApi.ImportRequest;
+import io.covey.api.ExportApi.StateImportRequest;
 import io.covey.api.ExportApi.StateImported;
 import io.covey.api.binding.ApiJson;
+import io.covey.api.confirm.ChangeConfirmation;
 import io.covey.auth.AccessWidening;
 import io.covey.auth.AuthenticatorChain;
 import io.covey.config.AccessKeys;
@@ -43,6 +45,7 @@ import io.covey.management.http.Responses;
 import io.covey.management.http.Routes;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.Namespace;
+import io.vertx.core.Future;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.util.HashSet;
@@ -75,6 +78,7 @@ public final class OverrideRoutes implements Routes {
     private final AuthenticatorChain chain;
     private final AccessScope scope;
     private final UserDeletions deletions;
+    private final ChangeGuard guard;
 
     /** @param unreplicated changes the log level while the stored state is unreachable */
     public OverrideRoutes(
@@ -82,7 +86,9 @@ public final class OverrideRoutes implements Routes {
             RunningSettings settings,
             SettingsRoutes unreplicated,
             AuthenticatorChain chain,
-            UserDeletions deletions) {
+            UserDeletions deletions,
+            ChangeGuard guard) {
+        this.guard = guard;
         this.deletions = deletions;
         this.chain = chain;
         this.scope = new AccessScope(chain, requests.state.users());
@@ -95,7 +101,7 @@ public final class OverrideRoutes implements Routes {
     @Override
     public void mount(Router router) {
         router.get(ConfigurationApi.SHOW.path()).handler(context -> {
-            EntityTags.send(context, version());
+            sendVersion(context);
             context.next();
         });
         new ApiRouter(router)
@@ -103,6 +109,16 @@ public final class OverrideRoutes implements Routes {
                 .on(ConfigurationApi.RESET, this::reset)
                 .on(ExportApi.EXPORT, this::export)
                 .on(ExportApi.IMPORT, this::importAll);
+    }
+
+    /** Sets the ETag of a response to the version of the overrides. */
+    public void sendVersion(RoutingContext context) {
+        EntityTags.send(context, version());
+    }
+
+    /** Fails if overrides would affect more than a confirmation covers, or would delete stored messages without one. */
+    public Future<?> check(Map<String, String> changes, ChangeConfirmation given) {
+        return guard.check(ProposedChange.ofSettings(changes), false, given);
     }
 
     private String version() {
@@ -120,7 +136,14 @@ public final class OverrideRoutes implements Routes {
                     "the body must be a JSON object of keys and values, such as {\"log.level\": \"debug\"}");
         }
         try {
-            change(reply, settings.effective().withoutMaskedValues(patch.values()));
+            Map<String, String> changes = settings.effective().withoutMaskedValues(patch.values());
+            // A token names the keys of the request, which may include masked ones.
+            check(patch.confirmation().confirm() == null ? changes : patch.values(), patch.confirmation())
+                    .map(_ -> {
+                        change(reply, changes);
+                        return changes;
+                    })
+                    .onFailure(reply::fail);
         } catch (ConfigurationException masked) {
             throw new ApiException(String.valueOf(masked.getMessage()));
         }
@@ -176,7 +199,7 @@ public final class OverrideRoutes implements Routes {
         AuditNotes notes = new AuditNotes();
         store(
                 context,
-                () -> new Overrides.Edit(changes, Set.of()),
+                ifMatch(context, () -> new Overrides.Edit(changes, Set.of())),
                 notes,
                 (edit, result) -> then.accept(requests.status(result, notes)));
     }
@@ -193,6 +216,11 @@ public final class OverrideRoutes implements Routes {
     private void reset(ResetRequest request, Reply<SettingsChanged> reply) {
         String name = request.key();
         AuditLog.setWhat(reply.context(), "resets " + name);
+        guard.check(ProposedChange.ofReset(name), false, request.confirmation())
+                .onComplete(_ -> reset(name, reply), reply::fail);
+    }
+
+    private void reset(String name, Reply<SettingsChanged> reply) {
         store(reply, List.of(), () -> {
             Set<String> keys = overrides.storedKeys(name);
             if (keys.isEmpty()) {
@@ -205,17 +233,21 @@ public final class OverrideRoutes implements Routes {
     /** A stored edit, and the one that reverts it. */
     private record Stored(Overrides.Edit edit, Overrides.Edit undo) {}
 
-    private void store(Reply<SettingsChanged> reply, List<String> warnings, Supplier<Overrides.Edit> wanted) {
-        EntityTags.IfMatch condition = EntityTags.ifMatch(reply.context());
-        Supplier<Overrides.Edit> checked = () -> {
+    /** Makes an edit depend on the request's If-Match header. */
+    private Supplier<Overrides.Edit> ifMatch(RoutingContext context, Supplier<Overrides.Edit> wanted) {
+        EntityTags.IfMatch condition = EntityTags.ifMatch(context);
+        return () -> {
             condition.require(version(), "the configuration");
             return wanted.get();
         };
+    }
+
+    private void store(Reply<SettingsChanged> reply, List<String> warnings, Supplier<Overrides.Edit> wanted) {
         AuditNotes notes = new AuditNotes();
         notes.warn(warnings);
         store(
                 reply.context(),
-                checked,
+                ifMatch(reply.context(), wanted),
                 notes,
                 (edit, result) -> reply.send(new SettingsChanged(edit.keys(), requests.status(result, notes))));
     }
@@ -304,7 +336,7 @@ public final class OverrideRoutes implements Routes {
     }
 
     /** Imports an export. The settings come first, because a node may still reject them. */
-    private void importAll(ImportRequest document, Reply<StateImported> reply) {
+    private void importAll(StateImportRequest request, Reply<StateImported> reply) {
         RoutingContext context = reply.context();
         // The export of an empty cluster is valid, but a body without any field is a mistake.
         if (RequestBodies.of(context).length() == 0
@@ -312,25 +344,29 @@ public final class OverrideRoutes implements Routes {
             throw new ApiException("the body must be a response of GET /api/v1/export, or some of its fields");
         }
         String caller = AuditLog.who(context);
-        AuditNotes notes = new AuditNotes();
         requests.run(
                 context,
                 () -> StateDocument.parse(
-                        document,
+                        request.document(),
                         requests.state.newImport(deletions.policy(scope::isInFile)),
                         chain.passwordFile(),
                         caller),
-                parsed -> {
-                    if (parsed.settings().isEmpty()) {
-                        storeRecords(reply, parsed, notes.warnings());
-                    } else {
-                        store(
-                                context,
-                                () -> new Overrides.Edit(parsed.settings(), Set.of(), true),
-                                notes,
-                                (edit, result) -> storeRecords(reply, parsed, notes.warnings()));
-                    }
-                });
+                parsed -> Future.succeededFuture(ProposedChange.ofSettings(parsed.settings()))
+                        .compose(change -> guard.check(change, true, request.confirmation()))
+                        .onComplete(_ -> importAll(parsed, reply), reply::fail));
+    }
+
+    private void importAll(StateDocument.Parsed parsed, Reply<StateImported> reply) {
+        AuditNotes notes = new AuditNotes();
+        if (parsed.settings().isEmpty()) {
+            storeRecords(reply, parsed, notes.warnings());
+        } else {
+            store(
+                    reply.context(),
+                    () -> new Overrides.Edit(parsed.settings(), Set.of(), true),
+                    notes,
+                    (edit, result) -> storeRecords(reply, parsed, notes.warnings()));
+        }
     }
 
     private void storeRecords(Reply<StateImported> reply, StateDocument.Parsed parsed, List<String> warnings) {

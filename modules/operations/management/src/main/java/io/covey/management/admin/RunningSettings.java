@@ -27,8 +27,13 @@ public interface RunningSettings {
     /** Overrides keys until the next restart. If any change is invalid, none is applied. */
     void change(Map<String, String> values);
 
-    /** Reads the configuration and its files again. Returns the changed keys that take effect only after a restart. */
-    List<String> reload();
+    /**
+     * Reads the configuration and its files again. Returns the changed keys that take effect only after a restart.
+     *
+     * @param confirmed the fingerprint of a retention that an operator has confirmed. Any other is rejected if it deletes
+     *     stored messages
+     */
+    List<String> reload(String confirmed);
 
     /** Returns the keys whose configured value a runtime override replaces with another. Does not block. */
     default List<String> hiddenKeys() {

@@ -4,6 +4,7 @@ import io.covey.api.ChangeStatus;
 import io.covey.api.ConfigurationApi;
 import io.covey.api.ConfigurationApi.NodeQuery;
 import io.covey.api.ConfigurationApi.NodeSettings;
+import io.covey.api.ConfigurationApi.ProposedChange;
 import io.covey.api.ConfigurationApi.ReloadRequest;
 import io.covey.api.ConfigurationApi.ReloadResult;
 import io.covey.api.ConfigurationApi.Setting;
@@ -17,6 +18,7 @@ import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
 import io.covey.management.http.Routes;
+import io.covey.management.retention.RetentionKeys;
 import io.covey.redaction.SettingMask;
 import io.covey.rpc.ClusterRpc;
 import io.covey.rpc.ExpectedNodes;
@@ -41,6 +43,7 @@ import org.slf4j.LoggerFactory;
 public final class SettingsRoutes implements Routes {
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.management.SettingsRoutes");
     private static final int NOT_FOUND = 404;
+    private static final String RETENTION = "retention";
 
     /** A reload may derive keys from the cluster secret or parse a million users, which takes seconds of CPU time. */
     private static final int RELOAD_TIMEOUT_MILLIS = 25_000;
@@ -57,15 +60,23 @@ public final class SettingsRoutes implements Routes {
     private final ClusterRpc clusterRpc;
     private final ExpectedNodes roster;
     private final RunningSettings settings;
+    private final ChangeGuard guard;
 
     /** Marks this node's own broadcasts. Names are not guaranteed to be unique. */
     private final String origin = UUID.randomUUID().toString();
 
+    /** @param changes for a reload, the retention that the origin has accepted, under {@link #RETENTION} */
     private record Change(String origin, Map<String, String> changes) {}
 
     /** @param vertx provides the management event loop */
     public SettingsRoutes(
-            Vertx vertx, String nodeName, ClusterRpc clusterRpc, ExpectedNodes roster, RunningSettings settings) {
+            Vertx vertx,
+            String nodeName,
+            ClusterRpc clusterRpc,
+            ExpectedNodes roster,
+            RunningSettings settings,
+            ChangeGuard guard) {
+        this.guard = guard;
         this.vertx = vertx;
         this.nodeName = nodeName;
         this.clusterRpc = clusterRpc;
@@ -76,7 +87,7 @@ public final class SettingsRoutes implements Routes {
             settings.change(new TreeMap<>(asked.changes()));
             return NodeOutcome.APPLIED;
         });
-        onChange(RELOAD, asked -> reloadHere());
+        onChange(RELOAD, asked -> reloadHere(asked.changes().getOrDefault(RETENTION, ChangeGuard.UNCONFIRMED)));
     }
 
     private void onChange(RpcMethod<Change, NodeOutcome> method, Function<Change, NodeOutcome> change) {
@@ -233,19 +244,26 @@ public final class SettingsRoutes implements Routes {
                                                 List.of())))));
     }
 
-    private NodeOutcome reloadHere() {
-        List<String> restartRequired = settings.reload();
+    private NodeOutcome reloadHere(String confirmed) {
+        List<String> restartRequired = settings.reload(confirmed);
         List<String> hidden = settings.hiddenKeys();
         return new NodeOutcome(null, null, restartRequired, hidden.isEmpty() ? null : hidden);
     }
 
     private void reload(ReloadRequest request, Reply<ReloadResult> reply) {
-        apply(this::reloadHere, own -> {
-            if (request.local()) {
+        guard.check(ProposedChange.ofReload(request.local()), false, request.confirmation())
+                .onComplete(confirmed -> reload(request.local(), confirmed, reply), reply::fail);
+    }
+
+    private void reload(boolean local, String confirmed, Reply<ReloadResult> reply) {
+        apply(() -> reloadHere(confirmed), own -> {
+            if (local) {
                 RpcResult<NodeOutcome> alone = new RpcResult<>(List.of(ownResponse(own)), List.of());
                 sendReloaded(reply, ChangeResult.of(alone, List.of()));
             } else {
-                applyOnOthers(RELOAD, Map.of(), own, RELOAD_TIMEOUT_MILLIS, result -> sendReloaded(reply, result));
+                // A node whose file has another retention checks that by itself.
+                Map<String, String> accepted = Map.of(RETENTION, RetentionKeys.fingerprint(settings.effective()));
+                applyOnOthers(RELOAD, accepted, own, RELOAD_TIMEOUT_MILLIS, result -> sendReloaded(reply, result));
             }
         });
     }

@@ -39,8 +39,13 @@ public interface UserDataStep {
      *
      * @param complete false if some data is still in use, so that the deletion needs another pass
      * @param sessions the client ids of some sessions, for a preview
+     * @param uncounted describes data that a dry run cannot count
      */
-    record Pass(boolean complete, List<String> sessions) {}
+    record Pass(boolean complete, List<String> sessions, List<String> uncounted) {
+        public Pass(boolean complete, List<String> sessions) {
+            this(complete, sessions, List.of());
+        }
+    }
 
     /**
      * Returns the steps of a deletion in their order. Until its sessions have ended, a user can add delayed messages.
@@ -63,25 +68,37 @@ public interface UserDataStep {
                 inBuckets(broker, Kind.GROUPS, (found, counts) -> {}));
     }
 
-    /** A dry run does not count these, because those on disk can be read only by rewriting the queue. */
+    /** A dry run does not count these by user, because those on disk can be read only by rewriting the queue. */
     private static UserDataStep invalidMessages(RunningBroker broker) {
         DeadLetterQueue queue = new MessageDeadLetters(broker::serving, LongUnaryOperator.identity())
                 .of(DeadLetterQueueId.INVALID_MESSAGES);
         return (users, deletes, counts) -> {
             if (!deletes) {
-                return Future.succeededFuture(new Pass(true, List.of()));
+                return Future.fromCompletionStage(queue.count(), Objects.requireNonNull(Vertx.currentContext()))
+                        .recover(UserDataStep::unavailable)
+                        .map(all -> new Pass(
+                                true,
+                                List.of(),
+                                all == 0
+                                        ? List.of()
+                                        : List.of("this also deletes the user's messages among the " + all
+                                                + " that validations have rejected")));
             }
             AtomicLong purged = new AtomicLong();
             return Future.fromCompletionStage(
                             queue.purgeUsers(List.copyOf(users), purged::addAndGet),
                             Objects.requireNonNull(Vertx.currentContext()))
                     .andThen(ended -> counts.add(Effect.DEAD_LETTERS, purged.get()))
-                    .recover(failure -> Future.failedFuture(
-                            failure instanceof DeadLetterException
-                                    ? new ApiException(RunningBroker.UNAVAILABLE, String.valueOf(failure.getMessage()))
-                                    : failure))
+                    .recover(UserDataStep::unavailable)
                     .map(complete -> new Pass(complete, List.of()));
         };
+    }
+
+    private static <T> Future<T> unavailable(Throwable failure) {
+        return Future.failedFuture(
+                failure instanceof DeadLetterException
+                        ? new ApiException(RunningBroker.UNAVAILABLE, String.valueOf(failure.getMessage()))
+                        : failure);
     }
 
     private static UserDataStep inBuckets(RunningBroker broker, Kind kind, BiConsumer<Totals, Counts> count) {

@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 
@@ -69,8 +70,12 @@ public final class UserDeletions {
                         + FormatVersion.USER_DELETIONS + "; repeat the deletion after the upgrade");
     }
 
-    /** Counts the data of users, and returns the client ids of some of their sessions. */
-    Future<List<String>> count(List<String> names, Counts counts) {
+    /**
+     * Counts the data of users, and returns the client ids of some of their sessions.
+     *
+     * @param uncounted receives the descriptions of data that would also be deleted
+     */
+    Future<List<String>> count(List<String> names, Counts counts, Consumer<String> uncounted) {
         List<String> sessions = new ArrayList<>();
         Future<?> done = Future.succeededFuture();
         for (List<String> batch : deletesData() ? batches(names) : List.<List<String>>of()) {
@@ -79,7 +84,10 @@ public final class UserDeletions {
                         Future<?> counted = Future.succeededFuture();
                         for (UserDataStep step : steps) {
                             counted = counted.compose(previous -> step.run(owners, false, counts))
-                                    .map(pass -> sessions.addAll(pass.sessions()));
+                                    .onSuccess(pass -> {
+                                        sessions.addAll(pass.sessions());
+                                        pass.uncounted().forEach(uncounted);
+                                    });
                         }
                         return counted;
                     });

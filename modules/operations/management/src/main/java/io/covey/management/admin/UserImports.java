@@ -20,6 +20,7 @@ import io.covey.management.confirm.Counts;
 import io.covey.management.confirm.Removal;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.Reply;
+import io.vertx.core.Future;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -70,6 +71,7 @@ final class UserImports {
                 System.currentTimeMillis(),
                 Effect.USERS,
                 Effect.ROLES);
+        removal.allowNewMessages(request.withNewMessages());
         long deadline = System.nanoTime() + HASHING_NANOS_MAX;
         // The first task updates this node's cache, with whose hashes the passwords are compared.
         CompletableFuture<UserFile> parsed = requests.state
@@ -80,20 +82,31 @@ final class UserImports {
             if (removal.isDryRun()) {
                 preview(file, request.prune() ? removal : null, reply);
             } else {
-                requests.changeThen(reply, notes -> store(file, removal, notes), (plan, status) -> {
-                    Counts counts = deletions(plan);
-                    deletions
-                            .complete(plan.users(Outcome.DELETED), status, counts)
-                            .onComplete(
-                                    done -> reply.send(response(
-                                            file,
-                                            plan,
-                                            false,
-                                            request.prune() ? new Effect(counts.toMap(), null, null) : null,
-                                            status)),
-                                    reply::fail);
-                });
+                removal.survey(counts -> recount(file, counts, reply))
+                        .onComplete(_ -> apply(file, request.prune(), removal, reply), reply::fail);
             }
+        });
+    }
+
+    /** Counts what a confirmed import would delete now. Its failure ends the request. */
+    private Future<?> recount(UserFile file, Counts counts, Reply<UsersImported> reply) {
+        return Future.<UserImportPlan>future(
+                        planned -> requests.run(reply.context(), () -> plan(file, new AuditNotes()), planned::complete))
+                .compose(plan -> {
+                    countDeletions(plan, counts);
+                    return deletions.count(plan.users(Outcome.DELETED), counts, _ -> {});
+                });
+    }
+
+    private void apply(UserFile file, boolean prunes, Removal removal, Reply<UsersImported> reply) {
+        requests.changeThen(reply, notes -> store(file, removal, notes), (plan, status) -> {
+            Counts counts = deletions(plan);
+            deletions
+                    .complete(plan.users(Outcome.DELETED), status, counts)
+                    .onComplete(
+                            done -> reply.send(response(
+                                    file, plan, false, prunes ? new Effect(counts.toMap(), null, null) : null, status)),
+                            reply::fail);
         });
     }
 
@@ -116,16 +129,17 @@ final class UserImports {
     private void preview(UserFile file, @Nullable Removal pruning, Reply<UsersImported> reply) {
         AuditNotes notes = new AuditNotes();
         requests.run(reply.context(), () -> plan(file, notes), plan -> {
-            ChangeStatus status = ChangeStatus.ofDryRun(notes.warnings());
             if (pruning == null) {
-                reply.send(response(file, plan, true, null, status));
+                reply.send(response(file, plan, true, null, ChangeStatus.ofDryRun(notes.warnings())));
                 return;
             }
             countDeletions(plan, pruning.counts());
             deletions
-                    .count(plan.users(Outcome.DELETED), pruning.counts())
+                    .count(plan.users(Outcome.DELETED), pruning.counts(), data -> notes.warn(List.of(data)))
                     .onComplete(
-                            sessions -> reply.send(response(file, plan, true, pruning.finish(), status)), reply::fail);
+                            sessions -> reply.send(response(
+                                    file, plan, true, pruning.finish(), ChangeStatus.ofDryRun(notes.warnings()))),
+                            reply::fail);
         });
     }
 

@@ -2,6 +2,9 @@ package io.covey.management.admin;
 
 import io.covey.admin.Users;
 import io.covey.api.ChangeStatus;
+import io.covey.api.ConfigurationApi.ProposedChange;
+import io.covey.api.ConfigurationApi.ProposedRole;
+import io.covey.api.ConfigurationApi.ProposedUser;
 import io.covey.api.UsersApi;
 import io.covey.api.UsersApi.AuthenticationChains;
 import io.covey.api.UsersApi.ListenerChain;
@@ -39,7 +42,8 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The routes for MQTT users and their roles. */
@@ -60,13 +64,19 @@ public final class UserRoutes implements Routes {
     private final Users users;
     private final AccessScope scope;
     private final UserDeletions deletions;
+    private final ChangeGuard guard;
 
     private record UserLookup(String user) {}
 
     private record UserFound(boolean inFile) {}
 
     public UserRoutes(
-            AdminRequests requests, ClusterRpc clusterRpc, AuthenticatorChain chain, UserDeletions deletions) {
+            AdminRequests requests,
+            ClusterRpc clusterRpc,
+            AuthenticatorChain chain,
+            UserDeletions deletions,
+            ChangeGuard guard) {
+        this.guard = guard;
         this.deletions = deletions;
         this.requests = requests;
         this.clusterRpc = clusterRpc;
@@ -208,15 +218,15 @@ public final class UserRoutes implements Routes {
         }
         EntityTags.IfMatch condition = EntityTags.ifMatch(reply.context());
         boolean createsOnly = EntityTags.createsOnly(reply.context());
-        requests.change(
-                reply,
-                notes -> {
-                    Users.Entry before = describe(request.user(), condition);
-                    EntityTags.requireAbsent(createsOnly && before.exists(), "the user '" + request.user() + "'");
-                    save(before, fields, notes);
-                    return chain.admitsAnonymous();
-                },
-                UserSaved::new);
+        Function<AuditNotes, Boolean> change = notes -> {
+            Users.Entry before = describe(request.user(), condition);
+            EntityTags.requireAbsent(createsOnly && before.exists(), "the user '" + request.user() + "'");
+            save(before, fields, notes);
+            return chain.admitsAnonymous();
+        };
+        ProposedUser proposed = new ProposedUser(request.user(), fields.rules(), fields.roles(), fields.attributes());
+        guard.check(ProposedChange.of(proposed), false, request.confirmation())
+                .onComplete(_ -> requests.change(reply, change, UserSaved::new), reply::fail);
     }
 
     private void save(Users.Entry before, UserFields fields, AuditNotes notes) {
@@ -266,26 +276,27 @@ public final class UserRoutes implements Routes {
                 "deletes the user " + name,
                 System.currentTimeMillis(),
                 Effect.USERS);
-        removal.allowNewMessages(true); // nobody could ever receive them
+        removal.allowNewMessages(request.withNewMessages());
         clusterRpc.ask(HAS_USER, new UserLookup(name), answers -> {
             boolean isInAFile = answers.all().stream().anyMatch(UserFound::inFile);
             requests.run(reply.context(), () -> describe(name, condition), user -> {
                 boolean isKnown = isInAFile || user.isInFile() || user.isStored();
                 List<String> sessions = new ArrayList<>();
+                List<String> warnings = new ArrayList<>(scope.ofDeletion(user));
                 if (removal.isDryRun() || removal.isConfirmed()) {
                     removal.keepAlive();
                 }
                 requireKnown(name, isKnown)
                         .compose(known -> removal.survey(counts -> {
                             counts.add(Effect.USERS, 1);
-                            return deletions.count(List.of(name), counts).onSuccess(sessions::addAll);
+                            return deletions
+                                    .count(List.of(name), counts, warnings::add)
+                                    .onSuccess(sessions::addAll);
                         }))
                         .onComplete(
                                 covered -> {
                                     if (removal.isDryRun()) {
-                                        List<String> warnings = Stream.concat(
-                                                        scope.ofDeletion(user).stream(), deletions.warnings().stream())
-                                                .toList();
+                                        warnings.addAll(deletions.warnings());
                                         reply.send(new UserDeleted(
                                                 sessions, removal.finish(), ChangeStatus.ofDryRun(warnings)));
                                     } else {
@@ -302,7 +313,7 @@ public final class UserRoutes implements Routes {
         Counts found = new Counts(List.of());
         return isKnown
                 ? Future.succeededFuture()
-                : deletions.count(List.of(name), found).map(sessions -> {
+                : deletions.count(List.of(name), found, _ -> {}).map(sessions -> {
                     if (found.toMap().values().stream().allMatch(count -> count == 0)) {
                         throw new ApiException(AdminRequests.CONFLICT, "there is no user '" + name + "'");
                     }
@@ -407,13 +418,15 @@ public final class UserRoutes implements Routes {
         EntityTags.IfMatch condition = EntityTags.ifMatch(reply.context());
         boolean createsOnly = EntityTags.createsOnly(reply.context());
         List<String> rules = request.fields().rules();
-        requests.change(reply, notes -> {
+        Consumer<AuditNotes> change = notes -> {
             List<String> before = rulesOfRole(name, condition);
             EntityTags.requireAbsent(createsOnly && before != null, "the role '" + name + "'");
             notes.warn(users.putRole(name, rules));
             notes.warn(scope.ofUserRules());
             notes.addList(RULES, before, rules);
-        });
+        };
+        guard.check(ProposedChange.of(new ProposedRole(name, rules)), false, request.confirmation())
+                .onComplete(_ -> requests.change(reply, change), reply::fail);
     }
 
     private void deleteRole(RolePath path, Reply<ChangeStatus> reply) {

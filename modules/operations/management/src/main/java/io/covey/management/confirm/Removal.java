@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongFunction;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,11 +29,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Removal {
 
-    private static final long PREVIEW_MILLIS_MAX = TimeUnit.HOURS.toMillis(1);
-
-    /** Short, because the next slice does not count again. */
-    private static final long PAUSE_MILLIS_MAX = TimeUnit.MINUTES.toMillis(Effect.NEXT_VALID_MINUTES);
-
     /** A confirmed request starts no page after this time, so that its caller can show the progress. */
     private static final long SLICE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -47,12 +41,11 @@ public final class Removal {
     /** Longer, because the first newline commits the response to status 200, and a confirmation may need 412. */
     private static final long CONFIRMED_KEEP_ALIVE_MILLIS = 20_000;
 
-    private static final int PRECONDITION_FAILED = 412;
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.management.Removal");
 
     private final RoutingContext context;
     private final boolean dryRun;
-    private final long request;
+    private final List<?> request;
     private final long startMillis;
     private final long startNanos = System.nanoTime();
     private final @Nullable PreviewToken preview;
@@ -69,7 +62,7 @@ public final class Removal {
     /**
      * Validates the confirmation.
      *
-     * @param selection the route's name and the values that select what it removes, without secrets; its text must be the same on every node
+     * @param selection see {@link PreviewToken#of}
      * @param what describes the request for the audit log
      * @param nowMillis the cluster time
      * @param kinds what the request counts
@@ -78,7 +71,7 @@ public final class Removal {
             Reply<?> reply, Confirmation given, List<?> selection, String what, long nowMillis, String... kinds) {
         this.context = reply.context();
         this.dryRun = given.dryRun();
-        this.request = Counts.hash(selection.toString());
+        this.request = selection;
         this.startMillis = nowMillis;
         this.kinds = List.of(kinds);
         this.counts = new Counts(this.kinds);
@@ -89,21 +82,7 @@ public final class Removal {
         if (dryRun && confirm != null) {
             throw new ApiException("dryRun and confirm cannot be combined");
         }
-        PreviewToken token = confirm == null ? null : PreviewToken.decode(confirm);
-        if (token != null && token.request() != request) {
-            throw new ApiException("confirm belongs to a dry run of another request; nothing was changed");
-        }
-        if (token != null && token.after() == null && nowMillis - token.asOfMillis() > PREVIEW_MILLIS_MAX) {
-            throw new ApiException(
-                    PRECONDITION_FAILED, "the dry run is older than an hour; nothing was changed; repeat it");
-        }
-        if (token != null && token.after() != null && nowMillis - token.sliceEndMillis() > PAUSE_MILLIS_MAX) {
-            throw new ApiException(
-                    PRECONDITION_FAILED,
-                    "the action was interrupted more than " + Effect.NEXT_VALID_MINUTES
-                            + " minutes ago; nothing more was changed; repeat the dry run");
-        }
-        this.preview = token;
+        this.preview = confirm == null ? null : PreviewToken.verify(confirm, selection, nowMillis);
         AuditLog.awaitOnCancel(context, ended.future());
     }
 
@@ -141,7 +120,7 @@ public final class Removal {
 
     /** Returns how many of a kind the preview has counted. There is no bound without a preview. */
     public long previewed(String kind) {
-        return preview == null ? Long.MAX_VALUE : preview.counts().getOrDefault(kind, 0L);
+        return preview == null ? Long.MAX_VALUE : preview.count(kind);
     }
 
     /** Returns what the dry run has found, or what the request has removed, so far. */
@@ -203,22 +182,10 @@ public final class Removal {
         if (preview == null) {
             return;
         }
-        List<String> grown = now.toMap().keySet().stream()
-                .filter(kind -> now.get(kind) > previewed(kind) && !(allowsNewMessages && kind.equals(Effect.MESSAGES)))
-                .toList();
-        if (!grown.isEmpty() || now.names() != preview.names()) {
-            String change = grown.isEmpty()
-                    ? "other ones than in the dry run (" + Effect.describe(now.toMap()) + ")"
-                    : grown.stream()
-                            .map(kind -> Effect.describe(kind, now.get(kind)) + " instead of " + previewed(kind))
-                            .collect(Collectors.joining(" and "));
-            throw new ApiException(
-                    PRECONDITION_FAILED,
-                    "the request would now remove " + change + "; nothing was changed; repeat the dry run");
-        }
+        preview.requireCovers(now, kind -> allowsNewMessages && kind.equals(Effect.MESSAGES), "remove");
         if (!allowsNewMessages && now.get(Effect.MESSAGES) > 0 && now.queues() != preview.queues()) {
             throw new ApiException(
-                    PRECONDITION_FAILED,
+                    PreviewToken.PRECONDITION_FAILED,
                     "the queues have changed since the dry run, and may have new messages; nothing was changed;"
                             + " repeat the dry run, or confirm with withNewMessages=true, or --with-new-messages");
         }
@@ -289,8 +256,7 @@ public final class Removal {
     /** Returns the effect for the response, and records it. */
     public Effect finish() {
         if (dryRun) {
-            PreviewToken token =
-                    new PreviewToken(request, startMillis, counts.toMap(), counts.names(), counts.queues(), 0, 0, null);
+            PreviewToken token = PreviewToken.of(request, startMillis, counts);
             return new Effect(counts.toMap(), scan.missing().partitions() > 0 ? null : token.encode(), null);
         }
         audit();

@@ -115,6 +115,9 @@ public final class GroupRoutes implements Routes {
     }
 
     private void show(GroupPath path, Reply<DeclaredGroupView> reply) {
+        if (settings != null) {
+            settings.sendVersion(reply.context());
+        }
         groups.find(path.name()).map(this::view).onComplete(reply::send, reply::fail);
     }
 
@@ -180,7 +183,9 @@ public final class GroupRoutes implements Routes {
                     "a history needs format version " + FormatVersion.GROUP_HISTORY + "; complete the upgrade");
         }
         AuditLog.setWhat(reply.context(), "declares the group " + name);
-        groups.list()
+        changeable
+                .check(changes, request.confirmation())
+                .compose(_ -> groups.list())
                 .andThen(before -> {
                     if (before.succeeded()) {
                         changeable.change(

@@ -104,7 +104,8 @@ public final class OperatorPublisher implements OperatorClient.Listener {
         byte[] empty = {};
         OperatorPublisher publisher = new OperatorPublisher(
                 retained.stream()
-                        .map(each -> new Publish(false, QoS.AT_LEAST_ONCE, true, each.topic(), 0, Properties.EMPTY, empty))
+                        .map(each ->
+                                new Publish(false, QoS.AT_LEAST_ONCE, true, each.topic(), 0, Properties.EMPTY, empty))
                         .toList(),
                 done);
         retained.forEach(each -> publisher.selected.put(each.topic(), each.publishedAtMillis()));

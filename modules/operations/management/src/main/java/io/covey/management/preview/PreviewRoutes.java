@@ -10,20 +10,26 @@ import io.covey.api.ConfigurationApi.ProposedChange;
 import io.covey.api.ConfigurationApi.Release;
 import io.covey.api.Missing;
 import io.covey.api.binding.OmitIfNull;
+import io.covey.api.confirm.Effect;
+import io.covey.api.confirm.StoredData;
 import io.covey.auth.AccessPreview;
 import io.covey.auth.AuthenticatorChain;
 import io.covey.broker.Node;
-import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.management.admin.RunningSettings;
+import io.covey.management.confirm.Counts;
+import io.covey.management.confirm.PreviewToken;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.ParameterCheck;
 import io.covey.management.http.Reply;
 import io.covey.management.http.Routes;
 import io.covey.management.query.RunningBroker;
+import io.covey.management.retention.RetentionCheck;
+import io.covey.management.retention.RetentionKeys;
+import io.covey.management.retention.StoredFindings;
 import io.covey.rpc.ClusterRpc;
 import io.covey.rpc.ExpectedNodes;
 import io.covey.rpc.RpcMethod;
@@ -36,12 +42,14 @@ import io.vertx.ext.web.Router;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,7 +66,7 @@ public final class PreviewRoutes implements Routes {
     private final ClusterRpc rpc;
     private final ExpectedNodes roster;
     private final Function<ProposedChange, Proposal> prepare;
-    private final Function<Configuration, BucketLimits> limits;
+    private final RetentionCheck retention;
 
     /** Marks this node's own broadcasts. Names are not guaranteed to be unique. */
     private final String origin = UUID.randomUUID().toString();
@@ -78,7 +86,21 @@ public final class PreviewRoutes implements Routes {
         }
     }
 
-    /** @param limits returns the limits of the queues under a configuration */
+    /**
+     * What only the receiving node finds.
+     *
+     * @param changes the {@link RetentionKeys} that differ, with their new values
+     */
+    private record Stored(StoredFindings findings, Map<String, String> changes, String fingerprint) {}
+
+    /**
+     * A preview, with the numbers to which its token binds.
+     *
+     * @param fingerprint that of the {@link RetentionKeys} after the change, or null if this node would reject it
+     */
+    record Result(
+            ChangeEffect effect, Counts counts, @Nullable String fingerprint) {}
+
     public PreviewRoutes(
             Vertx vertx,
             RunningBroker broker,
@@ -87,18 +109,18 @@ public final class PreviewRoutes implements Routes {
             RunningSettings settings,
             Administration state,
             AuthenticatorChain chain,
-            Function<Configuration, BucketLimits> limits) {
+            RetentionCheck retention) {
         this.vertx = vertx;
         this.broker = broker;
         this.rpc = rpc;
         this.roster = roster;
-        this.limits = limits;
+        this.retention = retention;
         this.prepare = change -> Proposal.of(change, settings, state, chain);
         rpc.on(PREVIEW, (request, answer) -> {
             if (request.origin().equals(origin)) {
                 answer.accept(Findings.none(null));
             } else {
-                examine(request, false).onSuccess(answer::accept);
+                examine(request, null).onSuccess(answer::accept);
             }
         });
     }
@@ -114,25 +136,36 @@ public final class PreviewRoutes implements Routes {
         if (change.equals(new ProposedChange(null, null, null, null, null))) {
             throw new ApiException("the body needs settings, reset, reload, role or user");
         }
-        Request request = new Request(origin, query.seconds(), change);
+        run(change, query.seconds()).map(Result::effect).onComplete(reply::send, reply::fail);
+    }
+
+    /** Examines the cluster for at most about this many seconds. Call it on the management event loop. */
+    Future<Result> run(ProposedChange change, int seconds) {
+        long startMillis = System.currentTimeMillis();
+        AtomicReference<@Nullable Stored> stored = new AtomicReference<>();
+        Request request = new Request(origin, seconds, change);
         Promise<RpcResult<Findings>> others = Promise.promise();
         boolean isLocal = "local".equals(change.reload());
         if (isLocal) {
             others.complete(new RpcResult<>(List.of(), List.of()));
         } else {
-            rpc.ask(PREVIEW, request, 1_000 * query.seconds() + ClusterRpc.TIMEOUT_MILLIS, others::complete);
+            rpc.ask(PREVIEW, request, 1_000 * seconds + ClusterRpc.TIMEOUT_MILLIS, others::complete);
         }
-        examine(request, true)
+        return examine(request, stored)
                 .compose(own -> others.future().map(answers -> {
                     List<RpcResult.Response<Findings>> all = new ArrayList<>(answers.responses());
                     all.add(0, new RpcResult.Response<>(roster.describe(rpc.nodeName()), own));
                     RpcResult<Findings> result = new RpcResult<>(all, answers.silent());
-                    return merge(result, isLocal ? List.of() : roster.down(result));
-                }))
-                .onComplete(reply::send, reply::fail);
+                    return merge(result, isLocal ? List.of() : roster.down(result), stored.get(), change, startMillis);
+                }));
     }
 
-    private static ChangeEffect merge(RpcResult<Findings> result, List<String> down) {
+    private static Result merge(
+            RpcResult<Findings> result,
+            List<String> down,
+            @Nullable Stored stored,
+            ProposedChange change,
+            long startMillis) {
         Tally total = new Tally();
         List<NodePreview> nodes = new ArrayList<>();
         List<NodeError> failed = new ArrayList<>();
@@ -151,13 +184,17 @@ public final class PreviewRoutes implements Routes {
         }
         Tally.Counts counts = total.counts();
         boolean timedOut = !counts.complete() || !result.silent().isEmpty();
-        return new ChangeEffect(
+        Release release = result.responses().getFirst().body().release();
+        List<StoredData> data = stored == null ? List.of() : stored.findings.stored();
+        Counts bound = ChangeBinding.counts(counts, release, data, stored == null ? Map.of() : stored.changes);
+        PreviewToken token = PreviewToken.of(ChangeBinding.selection(change), startMillis, bound);
+        ChangeEffect effect = new ChangeEffect(
                 counts.disconnected(),
                 counts.denied(),
                 counts.messages(),
                 counts.queues(),
                 counts.examples(),
-                result.responses().getFirst().body().release(),
+                release,
                 !timedOut && counts.unknownUsers() == 0,
                 timedOut,
                 counts.unknownUsers(),
@@ -165,11 +202,20 @@ public final class PreviewRoutes implements Routes {
                 List.copyOf(warnings),
                 nodes,
                 failed,
-                Missing.ofNodes(result.silent()).withNodes(down));
+                Missing.ofNodes(result.silent()).withNodes(down),
+                data,
+                stored != null && stored.findings.needsConfirmation(),
+                stored == null ? null : new Effect(ChangeBinding.shown(bound), token.encode(), null));
+        return new Result(effect, bound, stored == null ? null : stored.fingerprint);
     }
 
-    /** Returns a future that never fails. */
-    private Future<Findings> examine(Request request, boolean withQueues) {
+    /**
+     * Returns a future that never fails.
+     *
+     * @param stored receives the effect on stored messages; null to examine only this node's connections
+     */
+    private Future<Findings> examine(Request request, @Nullable AtomicReference<@Nullable Stored> stored) {
+        boolean withQueues = stored != null;
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(request.seconds());
         Context context = vertx.getOrCreateContext();
         return vertx.executeBlocking(() -> prepare.apply(request.change()))
@@ -185,6 +231,10 @@ public final class PreviewRoutes implements Routes {
                                                 return null;
                                             }),
                                     examineConnections(context, proposal, deadlineNanos, tally),
+                                    stored == null
+                                            ? Future.succeededFuture()
+                                            : examineStored(context, proposal, request.seconds(), tally)
+                                                    .onSuccess(stored::set),
                                     withQueues
                                             ? examineQueues(context, proposal, release, deadlineNanos, tally)
                                             : Future.succeededFuture())
@@ -205,6 +255,16 @@ public final class PreviewRoutes implements Routes {
                         LOG.error("a preview failed with an internal error", failure);
                     }
                     return Findings.none(String.valueOf(failure.getMessage()));
+                });
+    }
+
+    private Future<Stored> examineStored(Context context, Proposal proposal, int seconds, Tally tally) {
+        Configuration after = proposal.after().applicable();
+        return Future.fromCompletionStage(retention.run(proposal.before(), after, seconds), context)
+                .map(found -> {
+                    tally.add(found);
+                    return new Stored(
+                            found, RetentionKeys.changes(proposal.before(), after), RetentionKeys.fingerprint(after));
                 });
     }
 
@@ -238,11 +298,7 @@ public final class PreviewRoutes implements Routes {
 
     private Future<?> examineQueues(
             Context context, Proposal proposal, @Nullable ReleaseScan release, long deadlineNanos, Tally tally) {
-        BucketLimits before = limits.apply(proposal.before()).forTrimming();
-        BucketLimits after = limits.apply(proposal.after().applicable()).forTrimming();
-        boolean lowers =
-                after.queueMessagesMax() < before.queueMessagesMax() || after.queueBytesMax() < before.queueBytesMax();
-        if (!lowers && !proposal.mayDeny() && release == null) {
+        if (!proposal.mayDeny() && release == null) {
             return Future.succeededFuture();
         }
         Node node = broker.serving();
@@ -251,14 +307,7 @@ public final class PreviewRoutes implements Routes {
             return Future.succeededFuture();
         }
         CompletableFuture<Boolean> scanned = new CompletableFuture<>();
-        new QueueScan(
-                        context,
-                        node,
-                        proposal.mayDeny() ? proposal.access() : null,
-                        release,
-                        lowers ? after : null,
-                        deadlineNanos,
-                        tally)
+        new QueueScan(context, node, proposal.mayDeny() ? proposal.access() : null, release, deadlineNanos, tally)
                 .run()
                 .onSuccess(done -> scanned.complete(true));
         return untilDeadline(context, scanned, deadlineNanos, tally);

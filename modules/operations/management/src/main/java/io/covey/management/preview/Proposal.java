@@ -51,8 +51,11 @@ record Proposal(
 
     /** The other keys that can disconnect a client or drop a message that is stored already. */
     private static final Pattern NOT_EVALUATED = Pattern.compile(
-            "auth\\.(?!allow-anonymous|.*\\.(timeout|connections|cache)$).+|access\\.http\\.url|listeners\\..+\\.(auth-plugins|password-file)"
-                    + "|groups\\..+\\.(filter|share|tenant|max-.+|dead-letter-bytes)|(bridges|sinks)\\..+\\.(enabled|queue-.+)|(tenancy|tenants\\..+)\\.(queued-bytes|overflow)|storage\\.max-size");
+            "auth\\.(?!allow-anonymous|.*\\.(timeout|connections|cache)$).+|access\\.http\\.url|listeners\\..+\\.(auth-plugins|password-file)");
+
+    /** Likewise, unless their section is added or removed. */
+    private static final Pattern NOT_EVALUATED_EDITS = Pattern.compile(
+            "groups\\..+\\.(filter|share|tenant|max-deliveries|dead-letter-bytes)|(bridges|sinks)\\..+\\.enabled|sinks\\..+\\.queue-bytes");
 
     /**
      * Prepares a change without applying it. Blocks on disk I/O.
@@ -132,7 +135,12 @@ record Proposal(
     }
 
     List<String> notEvaluated() {
-        return changed.stream().filter(NOT_EVALUATED.asMatchPredicate()).toList();
+        return changed.stream()
+                .filter(key -> NOT_EVALUATED.matcher(key).matches()
+                        || (NOT_EVALUATED_EDITS.matcher(key).matches()
+                                && before.keys().contains(key)
+                                && after.applicable().keys().contains(key)))
+                .toList();
     }
 
     @Override

@@ -8,7 +8,6 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.Result.SessionSummary;
 import io.covey.bucket.command.SessionFilter;
-import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.SessionKind;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -17,7 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the sessions with queued messages page by page, and counts the messages that a change would drop. Confined to its context. */
+/** Reads the sessions with queued messages page by page, and counts the messages that a change would deny. Confined to its context. */
 final class QueueScan {
     private static final int PAGE_SESSIONS = 1_000;
     private static final int PAGE_MILLIS = 2_000;
@@ -28,7 +27,6 @@ final class QueueScan {
     private final Node node;
     private final @Nullable AccessPreview access;
     private final @Nullable ReleaseScan release;
-    private final @Nullable BucketLimits lowered;
     private final long deadlineNanos;
     private final Tally tally;
     private final Promise<Void> done = Promise.promise();
@@ -36,21 +34,18 @@ final class QueueScan {
     /**
      * @param access null if the change denies no subscription
      * @param release null if the change grants no topic
-     * @param lowered the limits to which the queues would be trimmed, or null if they are not lower
      */
     QueueScan(
             Context context,
             Node node,
             @Nullable AccessPreview access,
             @Nullable ReleaseScan release,
-            @Nullable BucketLimits lowered,
             long deadlineNanos,
             Tally tally) {
         this.context = context;
         this.node = node;
         this.access = access;
         this.release = release;
-        this.lowered = lowered;
         this.deadlineNanos = deadlineNanos;
         this.tally = tally;
     }
@@ -97,11 +92,7 @@ final class QueueScan {
 
     private Future<?> examine(SessionSummary session) {
         String clientId = session.clientId();
-        SessionKind kind = SessionKind.of(clientId);
-        if ((access == null && release == null) || kind != SessionKind.CLIENT) {
-            if (kind.isEvictable()) {
-                countExcess(session);
-            }
+        if (SessionKind.of(clientId) != SessionKind.CLIENT) {
             return Future.succeededFuture();
         }
         CompletableFuture<@Nullable Result> described = new CompletableFuture<>();
@@ -126,7 +117,6 @@ final class QueueScan {
 
     private Future<?> examineLoss(SessionSummary session, Result.SessionDescription details) {
         if (access == null) {
-            countExcess(session);
             return Future.succeededFuture();
         }
         if (!access.knowsUser(details.user(), details.prepared())) {
@@ -139,24 +129,11 @@ final class QueueScan {
 
     private void count(SessionSummary session, AccessPreview.Loss loss) {
         if (loss.deniedFilter() == null) {
-            countExcess(session);
             return;
         }
         tally.addDeniedQueue(session.queueMessages());
         if (!session.connected()) { // the node of a connected client counts it
             tally.addClient(session.clientId(), loss);
-        }
-    }
-
-    /** Assumes that the messages of a queue have the same size. */
-    private void countExcess(SessionSummary session) {
-        if (lowered != null) {
-            double fitting =
-                    (double) lowered.queueBytesMax() / Math.max(1, session.queueBytes()) * session.queueMessages();
-            long excess = session.queueMessages() - Math.min(lowered.queueMessagesMax(), (long) fitting);
-            if (excess > 0) {
-                tally.addLongQueue(session.clientId(), excess);
-            }
         }
     }
 }

@@ -3,6 +3,7 @@ package io.covey.management.preview;
 import io.covey.api.ConfigurationApi;
 import io.covey.api.ConfigurationApi.AffectedClient;
 import io.covey.auth.AccessPreview.Loss;
+import io.covey.management.retention.StoredFindings;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -51,10 +52,12 @@ final class Tally {
         queues++;
     }
 
-    /** Counts a queue that exceeds a lower limit by this many messages. */
-    synchronized void addLongQueue(String clientId, long excess) {
-        addDeniedQueue(excess);
-        add(0, 0, new AffectedClient(clientId, "limit", Long.toString(excess)));
+    /** Counts the queues that exceed a lower limit. */
+    synchronized void add(StoredFindings found) {
+        messages += found.excessMessages();
+        queues += found.queues();
+        complete &= found.isComplete();
+        found.longQueues().forEach(example -> add(0, 0, example));
     }
 
     synchronized void add(Counts other) {

@@ -84,7 +84,14 @@ public final class RetainedRemoval implements Selection<Message> {
     }
 
     private static Message topicOnly(Message message) {
-        return new Message(message.topic(), NOTHING, message.qos(), true, Properties.EMPTY, message.publishedAtMillis(), Message.NEVER);
+        return new Message(
+                message.topic(),
+                NOTHING,
+                message.qos(),
+                true,
+                Properties.EMPTY,
+                message.publishedAtMillis(),
+                Message.NEVER);
     }
 
     @Override

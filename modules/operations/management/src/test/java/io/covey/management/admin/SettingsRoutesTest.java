@@ -73,7 +73,7 @@ class SettingsRoutesTest {
         }
 
         @Override
-        public List<String> reload() {
+        public List<String> reload(String confirmed) {
             apply("reload");
             return List.of("node.name");
         }
@@ -100,7 +100,7 @@ class SettingsRoutesTest {
         members.add(clusterRpc);
         ExpectedNodes roster = new ExpectedNodes(name + ":1", List.of(), () -> 3);
         roster.update(List.of("a", "b", "c"));
-        return new SettingsRoutes(port.vertx, name, clusterRpc, roster, node);
+        return new SettingsRoutes(port.vertx, name, clusterRpc, roster, node, ChangeGuard.NONE);
     }
 
     private void broadcast(@Nullable Long node, byte[] request, int millisMax, Consumer<ScatterGatherResult> done) {

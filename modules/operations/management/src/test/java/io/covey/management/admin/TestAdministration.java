@@ -72,12 +72,13 @@ final class TestAdministration implements RecordTransport, Administration.Node, 
                         state);
         ExpectedNodes nodes = new ExpectedNodes("a:1", List.of(), () -> 1);
         AdminRequests requests = new AdminRequests(state, port.clusterRpc, nodes, port.metrics, effective);
-        SettingsRoutes unreplicated = new SettingsRoutes(port.vertx, "a", port.clusterRpc, nodes, this);
+        SettingsRoutes unreplicated =
+                new SettingsRoutes(port.vertx, "a", port.clusterRpc, nodes, this, ChangeGuard.NONE);
         UserDeletions deletions = new UserDeletions(requests, chain, steps);
         port.open(
                 new NamedOperators(),
-                new UserRoutes(requests, port.clusterRpc, chain, deletions),
-                new OverrideRoutes(requests, this, unreplicated, chain, deletions),
+                new UserRoutes(requests, port.clusterRpc, chain, deletions, ChangeGuard.NONE),
+                new OverrideRoutes(requests, this, unreplicated, chain, deletions, ChangeGuard.NONE),
                 new AclRoutes(state, chain, this, configuration -> SessionSettings.DEFAULT),
                 unreplicated);
     }
@@ -181,7 +182,7 @@ final class TestAdministration implements RecordTransport, Administration.Node, 
     }
 
     @Override
-    public List<String> reload() {
+    public List<String> reload(String confirmed) {
         return List.of();
     }
 

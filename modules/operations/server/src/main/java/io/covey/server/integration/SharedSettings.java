@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Exchanges the rules of sinks and the retention of groups with the other nodes (ADR 0052). Thread-safe. */
-public record SharedSettings(String nodeName, RunningNode running, NodeSinks sinks, NodeGroups groups)
+public record SharedSettings(
+        String nodeName, RunningNode running, NodeSinks sinks, NodeGroups groups, BooleanSupplier checked)
         implements PeerSettings.Node {
     private static final String SINKS = "sinks";
     private static final String GROUPS = "groups";
@@ -29,6 +31,11 @@ public record SharedSettings(String nodeName, RunningNode running, NodeSinks sin
         int expected = current.state().membersExpected();
         return new PeerSettings.Membership(
                 nodeName, current.state().node(), Set.copyOf(members), expected > 0 && members.size() >= expected);
+    }
+
+    @Override
+    public boolean isChecked() {
+        return checked.getAsBoolean();
     }
 
     @Override

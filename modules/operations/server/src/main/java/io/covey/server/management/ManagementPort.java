@@ -20,6 +20,7 @@ import io.covey.management.access.ManagementAccess;
 import io.covey.management.admin.AclRoutes;
 import io.covey.management.admin.AdminRequests;
 import io.covey.management.admin.BanRoutes;
+import io.covey.management.admin.ChangeGuard;
 import io.covey.management.admin.OverrideRoutes;
 import io.covey.management.admin.RunningSettings;
 import io.covey.management.admin.SettingsRoutes;
@@ -57,12 +58,14 @@ import io.covey.management.integration.SourceTestRoutes;
 import io.covey.management.messages.PayloadViews;
 import io.covey.management.messages.PublishRoutes;
 import io.covey.management.migration.MigrationRoutes;
+import io.covey.management.preview.ChangeBinding;
 import io.covey.management.preview.PreviewRoutes;
 import io.covey.management.query.FindingSource;
 import io.covey.management.rebalance.RebalanceRoutes;
 import io.covey.management.recall.RecallRoutes;
 import io.covey.management.report.BugReportRoutes;
 import io.covey.management.report.NodeFiles;
+import io.covey.management.retention.RetentionCheck;
 import io.covey.management.tenants.TenantRoutes;
 import io.covey.management.topics.DelayedRoutes;
 import io.covey.management.topics.GroupDropRoutes;
@@ -119,6 +122,7 @@ public final class ManagementPort {
     private final BrokerMetrics metrics;
     private final VerifiedPasswordCache passwords;
     private final NodeAdministration administration;
+    private final RetentionCheck retention;
     private final Sinks sinks;
     private final ClientDeadLetters clientDeadLetters;
     private final NodeGroups groups;
@@ -146,6 +150,7 @@ public final class ManagementPort {
             BrokerMetrics metrics,
             VerifiedPasswordCache passwords,
             NodeAdministration administration,
+            RetentionCheck retention,
             NodeSinks sinks,
             NodeGroups groups,
             Sources sources,
@@ -153,6 +158,7 @@ public final class ManagementPort {
             Backend backend,
             Supplier<ServerSettings> activeListeners) {
         this.administration = administration;
+        this.retention = retention;
         this.sinks = sinks.sinks();
         this.clientDeadLetters = sinks.clientDeadLetters();
         this.groups = groups;
@@ -402,28 +408,26 @@ public final class ManagementPort {
         AdminRequests requests =
                 new AdminRequests(administration.state(), rpc, roster, metrics, settings.configuration());
         UserDeletions deletions = new UserDeletions(requests, administration.chain(), UserDataStep.all(node));
-        all.add(new UserRoutes(requests, rpc, administration.chain(), deletions));
+        ChangeGuard guard = ChangeGuard.NONE;
+        if (changed != null) {
+            PreviewRoutes previews = new PreviewRoutes(
+                    vertx, node, rpc, roster, changed, administration.state(), administration.chain(), retention);
+            all.add(previews);
+            guard = new ChangeBinding(
+                    vertx, previews, changed, administration.state().overrides(), retention);
+        }
+        all.add(new UserRoutes(requests, rpc, administration.chain(), deletions, guard));
         all.add(new BanRoutes(requests));
         all.add(new TokenRoutes(requests));
         OverrideRoutes overrides = null;
         if (changed != null) {
-            SettingsRoutes unreplicated = new SettingsRoutes(vertx, settings.nodeName(), rpc, roster, changed);
+            SettingsRoutes unreplicated = new SettingsRoutes(vertx, settings.nodeName(), rpc, roster, changed, guard);
             all.add(new SinkTestRoutes(settings.nodeName(), changed, settings.plugins()::sinkExtensions));
             all.add(new SourceTestRoutes(settings.nodeName(), changed, settings.plugins()::functions));
-            overrides = new OverrideRoutes(requests, changed, unreplicated, administration.chain(), deletions);
+            overrides = new OverrideRoutes(requests, changed, unreplicated, administration.chain(), deletions, guard);
             all.addAll(List.of(
                     overrides,
                     new AclRoutes(administration.state(), administration.chain(), changed, LimitReader::session),
-                    new PreviewRoutes(
-                            vertx,
-                            node,
-                            rpc,
-                            roster,
-                            changed,
-                            administration.state(),
-                            administration.chain(),
-                            next -> LimitReader.withQueueLimits(
-                                    settings.buckets(), next, LimitReader.spills(settings.configuration()))),
                     unreplicated));
         }
         GroupRoutes groupRoutes = new GroupRoutes(

@@ -58,6 +58,7 @@ public final class ActiveLimits {
         gate.limit(LimitReader.connections(now), LimitReader.clients(now));
         gate.limitPackets(now.get(MqttKeys.MAX_PACKET_SIZE));
         buckets.setLimits(limits, LimitReader.evicts(now));
+        buckets.limitExpiry(changed.session().expiry().sessionSecondsMax());
         started.auth().tenancy().change(now);
         configuration = now;
         node = changed;

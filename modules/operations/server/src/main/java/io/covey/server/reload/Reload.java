@@ -7,7 +7,9 @@ import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.Key;
 import io.covey.config.NodeKeys;
+import io.covey.management.admin.ChangeGuard;
 import io.covey.management.admin.RunningSettings;
+import io.covey.management.retention.RetentionKeys;
 import io.covey.reload.FileChecksum;
 import io.covey.reload.PreparedChange;
 import io.covey.reload.ReloadScope;
@@ -84,6 +86,9 @@ public final class Reload implements Runnable, RunningSettings {
         /** Throws a {@link ConfigurationException} for a new error in a sink that is only a warning at startup. */
         default void checkSinkChange(Configuration now) {}
 
+        /** Throws a {@link ConfigurationException} if a change would delete stored messages. */
+        default void requireNoLoss(Configuration before, Configuration after) {}
+
         /** Compiles the validations and returns the action that applies them, or throws a {@link ConfigurationException}. */
         Runnable prepareValidations(Configuration now);
 
@@ -155,13 +160,23 @@ public final class Reload implements Runnable, RunningSettings {
         }
     }
 
+    /** Reloads without a confirmation. */
+    public List<String> reload() {
+        return reload(ChangeGuard.UNCONFIRMED);
+    }
+
     @Override
-    public synchronized List<String> reload() {
+    public synchronized List<String> reload(String confirmed) {
         try {
             target.reloadUsers();
             changedStartupFiles = target.changedStartupFiles();
             Configuration now = load(source, stored, changes, Set.of());
             checkSinkChange(now);
+            Configuration applicable = ReloadScope.of(effective, now).applicable();
+            if (!RetentionKeys.fingerprint(applicable).equals(confirmed)) {
+                target.prepareGroups(applicable); // reports an invalid group as such
+                target.requireNoLoss(effective, applicable);
+            }
             // The watcher of access.file waits until the file is stable, and reports errors only to the log.
             apply(now, !now.get(AccessKeys.FILE).isEmpty());
             failedListeners = target.failedListeners();
@@ -305,7 +320,7 @@ public final class Reload implements Runnable, RunningSettings {
                 reloads ? source : this::withOverrides,
                 ofCluster,
                 ofNode,
-                edit.set().keySet());
+                edit.restores() ? Set.of() : edit.set().keySet());
         requireChangeable(edit.set().keySet());
         return ReloadScope.of(effective, now);
     }

@@ -62,7 +62,8 @@ class ItemConverterTest {
             for (MigrationItem item : items) {
                 if (item.session() != null) {
                     lines.add(item.clientId() + " " + item.session().expirySeconds() + " "
-                            + item.session().firstPacketId() + " " + item.session().unreleasedPacketIds());
+                            + item.session().firstPacketId() + " "
+                            + item.session().unreleasedPacketIds());
                     item.session().subscriptions().forEach(each -> lines.add(each.filter() + " " + each.qos()));
                 }
                 item.messages()
@@ -92,7 +93,8 @@ class ItemConverterTest {
         byte[] id = clientId.getBytes(StandardCharsets.UTF_8);
         for (int at = 23; at < file.length; at += 8 + changed.getInt(at + 4)) {
             int idAt = at + 8 + CLIENT_FIELDS_BYTES;
-            if (changed.getInt(at) == Chunks.CLIENT && Arrays.equals(id, Arrays.copyOfRange(file, idAt, idAt + id.length))) {
+            if (changed.getInt(at) == Chunks.CLIENT
+                    && Arrays.equals(id, Arrays.copyOfRange(file, idAt, idAt + id.length))) {
                 changed.putLong(at + 8, Long.reverseBytes(expiresEpochSeconds)).putInt(at + 16, seconds);
             }
         }
@@ -100,7 +102,9 @@ class ItemConverterTest {
     }
 
     private static byte[] replaced(byte[] file, String text, String other) {
-        return new String(file, StandardCharsets.ISO_8859_1).replace(text, other).getBytes(StandardCharsets.ISO_8859_1);
+        return new String(file, StandardCharsets.ISO_8859_1)
+                .replace(text, other)
+                .getBytes(StandardCharsets.ISO_8859_1);
     }
 
     @ParameterizedTest
@@ -125,12 +129,14 @@ class ItemConverterTest {
                     .contains("the session rec-bulk", "yet to send 2 messages");
         }
         assertThat(convert(beforeFix).problems).singleElement().asString().contains("rec-bulk: it has 2 messages");
-        assertThat(convert(recorded, _ -> false, "rec-backend"::equals).problems).isEmpty();
+        assertThat(convert(recorded, _ -> false, "rec-backend"::equals).problems)
+                .isEmpty();
     }
 
     @Test
     void theMessagesOfOmittedSessionsAreCounted() throws Exception {
-        Report report = convert(withExpiry(MosquittoFiles.recorded(), "rec-bulk", 60, NOW - 1), "rec-busy"::equals, _ -> false);
+        Report report =
+                convert(withExpiry(MosquittoFiles.recorded(), "rec-bulk", 60, NOW - 1), "rec-busy"::equals, _ -> false);
 
         assertThat(report.problems).isEmpty();
         assertThat(report.omitted)
@@ -146,10 +152,15 @@ class ItemConverterTest {
 
         assertThat(report.problems)
                 .satisfiesExactly(
-                        each -> assertThat(each).startsWith("the message on rec/sleeper/\u00E4 for rec-sleeper: its properties"),
-                        each -> assertThat(each).startsWith("the message on rec/sleeper/\u00FF for rec-sleeper: its topic"),
+                        each -> assertThat(each)
+                                .startsWith("the message on rec/sleeper/\u00E4 for rec-sleeper: its properties"),
+                        each -> assertThat(each)
+                                .startsWith("the message on rec/sleeper/\u00FF for rec-sleeper: its topic"),
                         each -> assertThat(each).startsWith("the retained message on rec/state: its properties"));
-        assertThat(report.items.stream().mapToInt(item -> item.messages().size()).sum()).isEqualTo(MESSAGES - 3);
+        assertThat(report.items.stream()
+                        .mapToInt(item -> item.messages().size())
+                        .sum())
+                .isEqualTo(MESSAGES - 3);
     }
 
     @Test

@@ -31,24 +31,31 @@ class MosquittoDatabaseFuzzTest {
             return false;
         }
         List<Long> numbers = new ArrayList<>();
-        new ItemConverter(database, clientId -> false, clientId -> false, ItemConverter.Owners.LAST_USER, 0, new ItemConverter.Target() {
-                    @Override
-                    public void add(MigrationItem item, long bytes) {
-                        numbers.add(item.number());
-                        assertThat(item.messages())
-                                .allMatch(message -> TopicFilters.isValidName(message.topic()) && message.qos() <= 2);
-                    }
+        new ItemConverter(
+                        database,
+                        clientId -> false,
+                        clientId -> false,
+                        ItemConverter.Owners.LAST_USER,
+                        0,
+                        new ItemConverter.Target() {
+                            @Override
+                            public void add(MigrationItem item, long bytes) {
+                                numbers.add(item.number());
+                                assertThat(item.messages())
+                                        .allMatch(message ->
+                                                TopicFilters.isValidName(message.topic()) && message.qos() <= 2);
+                            }
 
-                    @Override
-                    public void omit(String what, long count) {
-                        assertThat(count).isNotNegative();
-                    }
+                            @Override
+                            public void omit(String what, long count) {
+                                assertThat(count).isNotNegative();
+                            }
 
-                    @Override
-                    public void reject(String subject, String reason, Map<DataKind, Integer> lost) {
-                        assertThat(reason).isNotBlank();
-                    }
-                })
+                            @Override
+                            public void reject(String subject, String reason, Map<DataKind, Integer> lost) {
+                                assertThat(reason).isNotBlank();
+                            }
+                        })
                 .convert();
         assertThat(numbers).isSorted().doesNotHaveDuplicates();
         return true;
@@ -58,7 +65,11 @@ class MosquittoDatabaseFuzzTest {
     void mutatedFilesAreConvertedOrRejectedWhole() throws IOException {
         byte[] recorded = MosquittoFiles.recorded();
         new Fuzz(
-                        List.of(recorded, MosquittoFiles.asVersion5(recorded), MosquittoFiles.asOldVersion(recorded, 3, 4), MosquittoFiles.asOldVersion(recorded, 4, 8)),
+                        List.of(
+                                recorded,
+                                MosquittoFiles.asVersion5(recorded),
+                                MosquittoFiles.asOldVersion(recorded, 3, 4),
+                                MosquittoFiles.asOldVersion(recorded, 4, 8)),
                         List.of("\0", "\0\0\0\1", "#", "$share/g/", "$SYS/", "local."),
                         64 << 10,
                         16 << 20)

@@ -47,6 +47,41 @@ class DashboardChangesTest extends DashboardFixture {
     }
 
     @Test
+    void aChangeBindsToItsPreviewAndOverwritesNoOtherChange() {
+        node.put("/api/v1/groups/audited", "{\"filter\": \"audited\", \"history\": \"7d\"}");
+        try {
+            publish("audited", "first", false);
+            browser.go("declared");
+            browser.named("Edit").click();
+            browser.type("Maximum deliveries", "3");
+            node.put("/api/v1/groups/audited", "{\"max-deliveries\": \"5\"}");
+            submit();
+            browser.named("Apply the change").click();
+            browser.awaitText("has changed since it was read");
+            browser.named("Cancel").click();
+            assertThat(get("groups/audited").getJsonObject("settings").getInteger("maxDeliveries"))
+                    .isEqualTo(5);
+
+            browser.go("configuration?search=groups.audited.history");
+            browser.find("button[aria-label='Change groups.audited.history']").click();
+            browser.type("groups.audited.history", "0");
+            submit();
+            browser.awaitText("groups.audited: up to 1 history message would be deleted");
+            publish("audited", "second", false);
+            browser.named("Apply the change").click();
+            browser.awaitText("groups.audited: up to 2 history messages would be deleted");
+            assertThat(get("groups/audited").getJsonObject("history").getInteger("messages"))
+                    .isEqualTo(2);
+            publish("audited", "third", false);
+            browser.find("dialog input[type=checkbox]").click();
+            browser.named("Apply the change").click();
+            closeAfter("Applied on all nodes");
+        } finally {
+            node.delete("/api/v1/groups/audited?force=true");
+        }
+    }
+
+    @Test
     void addingReplacesNoRoleUserOrLongerBan() {
         node.put("/api/v1/roles/meter", "{\"rules\": [\"allow publish first\"]}");
         node.put("/api/v1/users/ann", "{\"password\": \"secret\", \"rules\": [\"allow publish first\"]}");

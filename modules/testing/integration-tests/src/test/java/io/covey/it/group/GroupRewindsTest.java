@@ -82,7 +82,12 @@ class GroupRewindsTest {
         }
 
         assertThat(node.put(group, "{\"max-age\": \"1h\"}")).doesNotContain("deleted");
-        assertThat(node.put(group, "{\"history\": \"0\"}")).contains("the history of 2 messages was deleted");
+        assertThat(node.put(group, "{\"history\": \"0\"}")).contains("needs a confirmation", "2 history messages");
+        assertThat(covey(0, node, "groups declare invoices --history 0 --dry-run"))
+                .contains("groups.invoices: up to 2 history messages would be deleted", "--confirm ");
+        assertThat(covey(2, node, "groups declare invoices --history 0")).contains("nothing was changed", "--yes");
+        assertThat(covey(0, node, "groups declare invoices --history 0 --yes"))
+                .contains("the history of 2 messages was deleted");
         assertThat(node.delete(group + "?force=true")).contains("\"messages\" : 2");
     }
 

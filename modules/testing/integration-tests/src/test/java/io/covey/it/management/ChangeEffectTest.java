@@ -188,7 +188,7 @@ class ChangeEffectTest {
                             "nothing was changed");
             assertThat(queued(probe, "sleeper") + queued(probe, "lazy")).isEqualTo(19);
 
-            assertThat(covey("configuration", "mqtt.queue.messages=5", "mqtt.queue.overflow=drop-newest"))
+            assertThat(covey("configuration", "mqtt.queue.messages=5", "mqtt.queue.overflow=drop-newest", "--yes"))
                     .contains("up to 9 queued messages");
             Waiting.untilDone(
                     "the queues are trimmed",

@@ -63,7 +63,7 @@ class RuntimeLimitsTest {
 
             assertThat(queueLengths(cluster.node(1))).containsOnly(acknowledged);
 
-            configure(cluster.node(0), "--reset", "mqtt.queue.messages");
+            configure(cluster.node(0), "--reset", "mqtt.queue.messages", "--yes");
 
             Waiting.until(
                     "the queues are cut",

@@ -86,7 +86,9 @@ public final class MosquittoFiles {
                 yield Bytes.join(
                         id,
                         text(body, 32, in.getChar(22)),
-                        version == 4 ? Bytes.join(text(body, 32 + in.getChar(22), in.getChar(24)), new byte[2]) : new byte[0],
+                        version == 4
+                                ? Bytes.join(text(body, 32 + in.getChar(22), in.getChar(24)), new byte[2])
+                                : new byte[0],
                         new byte[4],
                         text(body, topicAt, in.getChar(26)),
                         Arrays.copyOfRange(body, 30, 32),
@@ -99,15 +101,24 @@ public final class MosquittoFiles {
                         Arrays.copyOf(body, 10),
                         Bytes.of(body[12], body[14] >> 4, body[15], body[13], body[14] & 1));
             case 5 ->
-                Bytes.join(text(body, 12, in.getChar(4)), text(body, 12 + in.getChar(4), in.getChar(6)), Bytes.of(body[8]));
+                Bytes.join(
+                        text(body, 12, in.getChar(4)),
+                        text(body, 12 + in.getChar(4), in.getChar(6)),
+                        Bytes.of(body[8]));
             case CLIENT_CHUNK ->
-                Bytes.join(text(body, 24, in.getChar(14)), Arrays.copyOfRange(body, 12, 14), new byte[version == 2 ? 0 : timeBytes]);
+                Bytes.join(
+                        text(body, 24, in.getChar(14)),
+                        Arrays.copyOfRange(body, 12, 14),
+                        new byte[version == 2 ? 0 : timeBytes]);
             default -> body;
         };
     }
 
     private static byte[] text(byte[] body, int offset, int length) {
-        return ByteBuffer.allocate(2 + length).putShort((short) length).put(body, offset, length).array();
+        return ByteBuffer.allocate(2 + length)
+                .putShort((short) length)
+                .put(body, offset, length)
+                .array();
     }
 
     static Wire connect(int port, Mqtt mqtt, String clientId, boolean sessionPresent) throws IOException {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.it.ClusterProcesses;
 import io.covey.it.ConnectBytes;
+import io.covey.it.CoveyCommand;
 import io.covey.it.Mqtt;
 import io.covey.it.NodeProcess;
 import io.covey.it.Probe;
@@ -77,6 +78,17 @@ class OutdatedFileTest {
 
             cluster.configure(node -> REDUCED);
             restart(cluster, 0);
+            assertRetention(cluster.node(1), 604_800, 0);
+            CoveyCommand.run(
+                    0,
+                    "",
+                    List.of(
+                            "configuration",
+                            "--reset",
+                            "groups.jobs",
+                            "--yes",
+                            "--management",
+                            "127.0.0.1:" + cluster.node(1).managementPort()));
             Waiting.untilDone("the shorter retention applies", () -> assertRetention(cluster.node(1), 1, 1));
             Waiting.untilDone(
                     "no node queues rows",

@@ -3,7 +3,7 @@ import {html, useEffect} from '../common/page.js';
 import {ask, useAnswer, withQuery} from '../common/api.js';
 import {source, t} from '../i18n/text.js';
 import {Answered, Card, Failure, Field, Notice, Said, Title, useWork} from '../common/parts.js';
-import {Change, linesOf, write} from '../common/change.js';
+import {Change, linesOf, writeReviewed} from '../common/change.js';
 import {effectOf} from '../common/effect.js';
 import {Reset} from '../configuration/configuration.js';
 
@@ -19,12 +19,13 @@ const CANNOT_CONNECT = {anonymous: t('acl.anonymousRefused'), unknown_user: t('a
 function Edit({acl, done}) {
   /** @typedef {Record<string, string>} Fields */
   const settings = (/** @type {Fields} */ fields) => ({[KEY]: linesOf(fields.rules).join('; ')});
-  const send = (/** @type {Fields} */ fields) => write('PATCH', 'configuration', settings(fields), {version: acl.version});
+  const send = (/** @type {Fields} */ fields, /** @type {FormData} */ _, /** @type {import('../common/change.js').Review | undefined} */ reviewed) =>
+    writeReviewed('PATCH', 'configuration', settings(fields), reviewed, {version: acl.version});
   const review = (/** @type {Fields} */ fields) => effectOf({settings: settings(fields)});
   return html`<div class="actions"><${Change} text=${t('acl.edit')} send=${send} review=${review} done=${done}>
       <${Field} label=${t('acl.rules')} hint=${t('acl.firstMatch')}>
         <textarea name="rules" rows="8" defaultValue=${acl.rules.join('\n')} placeholder="allow publish meters/%c/#" spellcheck=${false} /><//><//>
-    ${acl.overridden && html`<${Reset} setting=${{key: KEY}} done=${done} />`}</div>`;
+    ${acl.overridden && html`<${Reset} setting=${{key: KEY}} version=${acl.version} done=${done} />`}</div>`;
 }
 
 /** @param {{result: {allowed: boolean, rule: string, ban: string | null, oppositeOn?: string[], notEvaluated?: string[], cannotConnect?: string}}} properties */

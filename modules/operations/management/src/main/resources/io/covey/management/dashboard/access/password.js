@@ -7,10 +7,10 @@ import {Applied, Dialog, Failure, Field, Notice, Said, address, useWork} from '.
 import {ShadowWarning} from './authentication.js';
 import {ConnectedClients} from './connected-clients.js';
 
-function PasswordDialog({user, close, done}) {
+function PasswordDialog({user, version, close, done}) {
   const [password, setPassword] = useState('');
   const work = useWork(async () => {
-    const result = await ask(`users/${encodeURIComponent(user)}`, {method: 'PUT', body: {password}});
+    const result = await ask(`users/${encodeURIComponent(user)}`, {method: 'PUT', body: {password}, version});
     done?.();
     return result;
   });
@@ -33,8 +33,8 @@ function PasswordDialog({user, close, done}) {
   <//>`;
 }
 
-export function SetPassword({user, done}) {
+export function SetPassword({user, version, done}) {
   const [open, setOpen] = useState(false);
   return html`<button class="small" onClick=${() => setOpen(true)}>${t('password.setPassword')}</button>
-    ${open && html`<${PasswordDialog} user=${user} close=${() => setOpen(false)} done=${done} />`}`;
+    ${open && html`<${PasswordDialog} user=${user} version=${version} close=${() => setOpen(false)} done=${done} />`}`;
 }

@@ -1,10 +1,10 @@
 // The dialog that imports users from a password, CSV, JSON or YAML file.
 import {html, useState} from '../common/page.js';
 import {t} from '../i18n/text.js';
-import {withQuery} from '../common/api.js';
 import {Field, Notice, Said} from '../common/parts.js';
-import {Change, write} from '../common/change.js';
+import {Change, writeReviewed} from '../common/change.js';
 import {Choice} from '../common/controls.js';
+import {describe} from '../common/removal.js';
 
 const TIMEOUT_MILLIS = 120_000;
 const ALGORITHMS = ['plain', 'pbkdf2-sha1', 'pbkdf2-sha256', 'pbkdf2-sha512'];
@@ -61,11 +61,11 @@ export function ImportUsers({done}) {
   /**
    * @param {Record<string, string>} fields
    * @param {FormData} form
-   * @param {{token?: string} | null} [reviewed]
+   * @param {import('../common/change.js').Review} [reviewed]
    */
   async function send({encoding, iterations, dryRun, prune}, form, reviewed) {
-    return write('POST', withQuery(`users/import`, {dryRun, prune, confirm: reviewed?.token}),
-      {passwordFile: await textOf(form, encoding), hashAlgorithm, iterations}, {timeoutMillis: TIMEOUT_MILLIS});
+    return writeReviewed('POST', `users/import`, {passwordFile: await textOf(form, encoding), hashAlgorithm, iterations}, reviewed,
+      {query: {dryRun, prune}, timeoutMillis: TIMEOUT_MILLIS});
   }
   /**
    * @param {Record<string, string>} fields
@@ -77,8 +77,9 @@ export function ImportUsers({done}) {
       return {asks: Boolean(sample), view: sample};
     }
     const result = await send({...fields, dryRun: 'true'}, form);
-    return {asks: true, token: result.effect?.confirm, view: html`${sample}<${Notice} live kind="warning"
-      title=${t('users.pruneEffect', {users: result.users.deleted, roles: result.roles.deleted})} />${outcome(result)}`};
+    const data = Object.entries(/** @type {Record<string, number>} */ (result.effect?.counts ?? {})).filter(([kind, n]) => n > 0 && !['users', 'roles'].includes(kind));
+    return {asks: true, token: result.effect?.confirm, countsMessages: data.length > 0, view: html`${sample}<${Notice} live kind="warning"
+      title=${t('users.pruneEffect', {users: result.users.deleted, roles: result.roles.deleted})}>${data.length > 0 && t('removal.deletes', {what: describe(data)})}<//>${outcome(result)}`};
   }
   return html`<${Change} text=${t('users.importUsers')} confirm=${t('users.importConfirm')} kind="" send=${send} review=${review} outcome=${outcome} done=${done}>
     <${Field} label=${t('users.importFile')} hint=${t('users.importHint')}><input name="file" type="file" required /><//>

@@ -4,7 +4,7 @@ import {useState} from '../lib/hooks.js';
 import {ask, useAnswer, withQuery} from '../common/api.js';
 import {naturally, t} from '../i18n/text.js';
 import {Answered, Badge, Card, Field, Notice, Said, Table, Title} from '../common/parts.js';
-import {Change, linesOf} from '../common/change.js';
+import {Change, linesOf, writeReviewed} from '../common/change.js';
 import {useCursor} from '../common/controls.js';
 import {effectOf} from '../common/effect.js';
 import {Removal, target} from '../common/removal.js';
@@ -47,9 +47,9 @@ function EditUser({user, roles, done}) {
     }
     return effectOf({user: {name: user?.name ?? fields.name, ...profile(fields, form)}});
   }
-  function send(fields, form) {
+  function send(fields, form, reviewed) {
     const body = {password: fields.password, noPassword: noPassword || undefined, ...profile(fields, form)};
-    return ask(pathOf(user?.name ?? fields.name), {method: 'PUT', body, version: user?.version, createsOnly: !user});
+    return writeReviewed('PUT', pathOf(user?.name ?? fields.name), body, reviewed, {version: user?.version, createsOnly: !user});
   }
   return html`<${Change} text=${user ? t('acl.edit') : t('common.addUser')} kind=${user ? 'small' : 'main'} send=${send} review=${review} done=${done}>
     ${user ? html`<p><b><${Said} text=${user.name} /></b></p><p>${t('users.appliesInPlace')}</p>` : html`
@@ -72,19 +72,19 @@ function warningsOf({warnings}) {
 
 function UserActions({user, roles, done}) {
   return html`<div class="actions tight">
-    ${!user.deleted && html`<${EditUser} user=${user} roles=${roles} done=${done} /><${SetPassword} user=${user.name} done=${done} />`}
+    ${!user.deleted && html`<${EditUser} user=${user} roles=${roles} done=${done} /><${SetPassword} user=${user.name} version=${user.version} done=${done} />`}
     ${(!user.deleted || user.deletionIncomplete) && html`<${Removal} text=${t('common.delete')} title=${t('users.deleteUser')} done=${done}
-        targets=${[target('DELETE', pathOf(user.name))]} examples=${(response) => response.sessions ?? []} remark=${warningsOf}><p><b><${Said} text=${user.name} /></b></p><p>${t('users.clientsNoLonger')}</p>
+        targets=${[target('DELETE', pathOf(user.name), {}, undefined, user.version)]} newMessages="withNewMessages" examples=${(response) => response.sessions ?? []} remark=${warningsOf}><p><b><${Said} text=${user.name} /></b></p><p>${t('users.clientsNoLonger')}</p>
         <${ConnectedClients} type="user" value=${user.name} /><//>`}
     ${user.source === 'cluster' && (user.inFile || user.deleted) && !user.deletionIncomplete && html`<${Change} text=${t('configuration.reset')} confirm=${t('configuration.reset')} done=${done}
-      send=${() => ask(`${pathOf(user.name)}/override`, {method: 'DELETE'})}><p>${t('users.resetEffect')}</p>
+      send=${() => ask(`${pathOf(user.name)}/override`, {method: 'DELETE', version: user.version})}><p>${t('users.resetEffect')}</p>
       <${ConnectedClients} type="user" value=${user.name} /><//>`}
   </div>`;
 }
 
 function EditRole({role, done}) {
-  const send = (fields) => ask(`roles/${encodeURIComponent(role?.name ?? fields.name)}`,
-    {method: 'PUT', body: {rules: linesOf(fields.rules)}, version: role?.version, createsOnly: !role});
+  const send = (fields, form, reviewed) => writeReviewed('PUT', `roles/${encodeURIComponent(role?.name ?? fields.name)}`,
+    {rules: linesOf(fields.rules)}, reviewed, {version: role?.version, createsOnly: !role});
   async function review(fields) {
     if (!role) {
       requireNew(fields.name, (await ask('roles')).roles);
@@ -106,7 +106,7 @@ function Roles({found, users, mayChange}) {
         [t('acl.rules'), rulesOf],
         ['', (role) => mayChange && html`<div class="actions tight"><${EditRole} role=${role} done=${found.reload} />
           ${!users.some((user) => user.roles.includes(role.name)) && html`<${Change} text=${t('common.delete')} confirm=${t('common.delete')} kind="small danger" done=${found.reload}
-            send=${() => ask(`roles/${encodeURIComponent(role.name)}`, {method: 'DELETE'})}><p><b>${role.name}</b></p><//>`}</div>`],
+            send=${() => ask(`roles/${encodeURIComponent(role.name)}`, {method: 'DELETE', version: role.version})}><p><b>${role.name}</b></p><//>`}</div>`],
       ]} />`}<//><//>`;
 }
 

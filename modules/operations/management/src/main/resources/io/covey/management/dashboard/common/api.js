@@ -70,7 +70,8 @@ export async function ask(path, {method = 'GET', body, signal, version, createsO
   if (!response.ok) {
     throw new Refused(response.status, answer.error ?? String(response.status));
   }
-  return answer;
+  const tag = method === 'GET' && response.headers.get('etag');
+  return tag ? {version: tag.replace(/^W\/|"/g, ''), ...answer} : answer;
 }
 
 /**

@@ -1,6 +1,6 @@
 // A button that opens a form for one change to the cluster, and shows on which nodes the change was applied.
-import {html, useEffect, useState} from './page.js';
-import {ask} from './api.js';
+import {html, useEffect, useRef, useState} from './page.js';
+import {ask, withQuery} from './api.js';
 import {t} from '../i18n/text.js';
 import {Applied, Dialog, Failure, useWork} from './parts.js';
 
@@ -9,6 +9,9 @@ import {Applied, Dialog, Failure, useWork} from './parts.js';
  * @property {unknown} view
  * @property {boolean} asks whether the user must confirm it
  * @property {string} [token] binds the change to this review
+ * @property {boolean} [countsMessages] whether new messages can outdate it
+ * @property {boolean} [withNewMessages] whether the user accepts those too
+ * @property {string} [version] that of the subject, if the review has read it
  */
 
 /** @typedef {Promise<Review>} PendingReview */
@@ -27,6 +30,11 @@ import {Applied, Dialog, Failure, useWork} from './parts.js';
  * @property {unknown} [children] the fields of the form
  */
 
+const OUTDATED = 412;
+
+/** A confirmed change is previewed again before the node responds. */
+const CONFIRMED_MILLIS = 60_000;
+
 /**
  * The second click of a double click would confirm a review that nobody has read.
  *
@@ -40,7 +48,16 @@ export function ignoreDoubleClick(event) {
 
 /** @param {ChangeProperties & {close: () => void}} properties */
 export function ChangeDialog({text, title = text, confirm = t('common.save'), kind = '', send, review, reviewFirst, outcome, done, close, children}) {
-  const work = useWork(send);
+  const isOutdated = useRef(false);
+  const [withNewMessages, setWithNewMessages] = useState(false);
+  const work = useWork(async (/** @type {Parameters<typeof send>} */ ...given) => {
+    try {
+      return await send(...given);
+    } catch (failure) {
+      isOutdated.current = /** @type {{status?: number}} */ (failure).status === OUTDATED;
+      throw failure;
+    }
+  });
   const preview = useWork(review);
   useEffect(() => {
     if (reviewFirst) {
@@ -61,7 +78,12 @@ export function ChangeDialog({text, title = text, confirm = t('common.save'), ki
         return;
       }
     }
-    if (!await work.run(fields, form, reviewed) && !reviewFirst) {
+    if (await work.run(fields, form, reviewed && {...reviewed, withNewMessages})) {
+      return;
+    }
+    if (isOutdated.current && reviewed?.token) {
+      preview.run(fields, form); // the failure stays, with the new numbers
+    } else if (!reviewFirst) {
       preview.clear();
     }
   }
@@ -79,6 +101,8 @@ export function ChangeDialog({text, title = text, confirm = t('common.save'), ki
         ${children}
         ${preview.busy && html`<p class="waiting" role="status">${t('effect.checking')}</p>`}
         ${preview.result?.view}
+        ${preview.result?.countsMessages && html`<label class="check" onInput=${(/** @type {Event} */ event) => event.stopPropagation()}>
+          <input type="checkbox" checked=${withNewMessages} onChange=${() => setWithNewMessages(!withNewMessages)} />${t('removal.withNewMessages')}</label>`}
         ${failure && html`<${Failure} failure=${failure} />`}
         <div class="actions">
           ${(!reviewFirst || preview.result || failure) && html`<button class=${kind.includes('danger') || isAsking ? 'main danger' : 'main'}
@@ -108,6 +132,20 @@ export function Change(properties) {
 export function write(method, path, body, more = {}) {
   const options = {method, body, ...more};
   return ask(path, options);
+}
+
+/**
+ * Sends a change that must affect no more than its review has shown.
+ *
+ * @param {string} method
+ * @param {string} path without a query
+ * @param {object | undefined} body
+ * @param {Review | null | undefined} reviewed
+ * @param {{query?: object, version?: string, createsOnly?: boolean, timeoutMillis?: number}} [more]
+ */
+export function writeReviewed(method, path, body, reviewed, {query, ...more} = {}) {
+  const confirmation = reviewed?.token && {confirm: reviewed.token, withNewMessages: reviewed.withNewMessages};
+  return write(method, withQuery(path, {...query, ...confirmation}), body, {timeoutMillis: CONFIRMED_MILLIS, ...more});
 }
 
 /**

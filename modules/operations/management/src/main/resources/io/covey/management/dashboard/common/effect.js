@@ -1,12 +1,14 @@
-// Shows whom a change of settings, ACL rules, roles or users would disconnect or deny, before it is made.
+// Shows the clients and stored messages that a change of settings, ACL rules, roles or users would affect, before it is made.
 import {html} from './page.js';
 import {write} from './change.js';
+import {describe} from './removal.js';
 import {t} from '../i18n/text.js';
 import {Missing, Notice, Said} from './parts.js';
 
 /**
  * @typedef {{clientId: string, effect: string, detail: string}} AffectedClient
- * @typedef {{disconnected: number, denied: number, droppedMessages: number, queues: number, examples: AffectedClient[],
+ * @typedef {{subject: string, kind: string, count: number, effect: string}} StoredData
+ * @typedef {{stored?: StoredData[], effect?: {confirm?: string}, disconnected: number, denied: number, droppedMessages: number, queues: number, examples: AffectedClient[],
  *     release?: {messages: number, sessions: number, offlineSessions: number}, complete: boolean, timedOut: boolean, unknownUsers: number, notEvaluated: string[], warnings: string[],
  *     failed: {node: string, error: string}[], nodes: {node: string, changed: string[], restartRequired: string[]}[], missing: object}} ChangeEffect
  */
@@ -21,9 +23,17 @@ const EFFECTS = {
   limit: (detail) => t('effect.exceedsLimit', {n: Number(detail)}),
 };
 
+/** @type {Record<string, (values: {subject: unknown, what: unknown}) => unknown>} */
+const STORED = {
+  deleted: (values) => t('effect.storedDeleted', values),
+  orphaned: (values) => t('effect.storedOrphaned', values),
+  redirected: (values) => t('effect.storedRedirected', values),
+  inherited: (values) => t('effect.storedInherited', values),
+};
+
 /** @param {ChangeEffect} effect */
 function isHarmful(effect) {
-  return effect.disconnected + effect.denied + effect.droppedMessages + effect.notEvaluated.length > 0 || !effect.complete
+  return (effect.stored?.length ?? 0) + effect.disconnected + effect.denied + effect.droppedMessages + effect.notEvaluated.length > 0 || !effect.complete
     || effect.release !== undefined;
 }
 
@@ -43,12 +53,13 @@ export function PendingRestarts({nodes}) {
 
 /** @param {{effect: ChangeEffect}} properties */
 function Effect({effect}) {
-  const {disconnected, denied, droppedMessages, queues, examples, notEvaluated, release} = effect;
+  const {disconnected, denied, droppedMessages, queues, examples, notEvaluated, release, stored = []} = effect;
   return html`${effect.nodes.length > 0 && html`<${Notice} live kind=${isHarmful(effect) ? 'warning' : 'info'}
       title=${isHarmful(effect) ? t('effect.title') : t('effect.none')}>
       ${disconnected > 0 && html`<div>${t('effect.disconnected', {n: disconnected})}</div>`}
       ${denied > 0 && html`<div>${t('effect.denied', {n: denied})}</div>`}
       ${droppedMessages > 0 && html`<div>${t('effect.dropped', {n: droppedMessages, queues})}</div>`}
+      ${stored.map(({subject, kind, count, effect: fate}) => html`<div>${STORED[fate]({subject: html`<${Said} text=${subject} />`, what: describe([[kind, count]])})}</div>`)}
       ${release && release.sessions > 0 && html`<div>${t('effect.release', {n: release.messages, sessions: release.sessions})}</div>`}
       ${release && release.offlineSessions > 0 && html`<div>${t('effect.releaseOffline', {n: release.offlineSessions})}</div>`}
       ${effect.timedOut && html`<div>${t('effect.incomplete')}</div>`}
@@ -66,13 +77,20 @@ function Effect({effect}) {
  * Finds the effect of a change. If the preview is unavailable, the user decides, because the change may be the repair.
  *
  * @param {object} change the body of POST /api/v1/preview
+ * @param {boolean} [creates] whether the change adds a section. The change itself then reports an invalid one
  * @returns {Promise<import('./change.js').Review>}
  */
-export async function effectOf(change) {
+export async function effectOf(change, creates = false) {
   try {
     /** @type {ChangeEffect} */
     const effect = await write('POST', 'preview', change, {timeoutMillis: TIMEOUT_MILLIS});
-    return {asks: isHarmful(effect) || effect.failed.length + effect.warnings.length > 0, view: html`<${Effect} effect=${effect} />`};
+    if (creates && effect.nodes.length === 0) {
+      return {asks: false, view: null};
+    }
+    const countsMessages = effect.droppedMessages > 0 || effect.release !== undefined
+      || effect.stored?.some((each) => ['deleted', 'inherited'].includes(each.effect));
+    return {asks: isHarmful(effect) || effect.failed.length + effect.warnings.length > 0, token: effect.effect?.confirm, countsMessages,
+      view: html`<${Effect} effect=${effect} />`};
   } catch (failure) {
     const {status, message} = /** @type {Error & {status?: number}} */ (failure);
     if (status === INVALID) {

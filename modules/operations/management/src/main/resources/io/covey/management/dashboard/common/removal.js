@@ -67,14 +67,15 @@ const KINDS = {
  * @param {string} path
  * @param {Record<string, unknown>} [query]
  * @param {object} [body]
+ * @param {string} [version] that of the subject as the page shows it
  * @returns {Target}
  */
-export function target(method, path, query = {}, body = undefined) {
-  return {send: (parameters, signal) => write(method, withQuery(path, {...query, ...parameters}), body, {timeoutMillis: TIMEOUT_MILLIS, signal})};
+export function target(method, path, query = {}, body = undefined, version = undefined) {
+  return {send: (parameters, signal) => write(method, withQuery(path, {...query, ...parameters}), body, {timeoutMillis: TIMEOUT_MILLIS, signal, version})};
 }
 
 /** @param {[string, number][]} counts */
-function describe(counts) {
+export function describe(counts) {
   return counts.map(([kind, n]) => KINDS[kind]?.(n) ?? `${n} ${kind}`).join(String(t('findings.separator'))) || t('removal.nothing');
 }
 

@@ -1,14 +1,14 @@
 // The settings in force, each with its source; some can be changed here.
 import {html} from '../common/page.js';
 import {useState} from '../lib/hooks.js';
-import {ask, useAnswer, withQuery} from '../common/api.js';
+import {useAnswer, withQuery} from '../common/api.js';
 import {bytes, exactDuration, language, source, t} from '../i18n/text.js';
 import {Answered, Badge, Card, Field, Prose, Said, Table, Title, address} from '../common/parts.js';
-import {Change, ChangeDialog} from '../common/change.js';
+import {Change, ChangeDialog, writeReviewed} from '../common/change.js';
 import {ChangedKeys, PendingRestarts, effectOf} from '../common/effect.js';
 import chineseSettings from '../i18n/chinese-settings.js';
 
-const RELOAD_MILLIS = 60_000;
+const RELOAD_MILLIS = 90_000;
 
 const SECTIONS = {
   mqtt: 'MQTT',
@@ -76,20 +76,20 @@ function Source({setting}) {
   return setting.source === 'default' ? html`<${Badge}>${t('configuration.default')}<//>` : html`<${Path} text=${source(setting.source)} />`;
 }
 
-export function Reset({setting, done}) {
+export function Reset({setting, version, done}) {
   return html`<${Change} text=${t('configuration.reset')} confirm=${t('configuration.reset')} done=${done} reviewFirst review=${() => effectOf({reset: setting.key})}
-    send=${() => ask(withQuery('configuration', {key: setting.key}), {method: 'DELETE'})}>
+    send=${(fields, form, reviewed) => writeReviewed('DELETE', 'configuration', undefined, reviewed, {query: {key: setting.key}, version})}>
     <p><code>${setting.key}</code></p><p>${t('configuration.resetEffect')}</p><//>`;
 }
 
 function Reload({done}) {
   return html`<${Change} text=${t('configuration.reload')} confirm=${t('configuration.reload')} kind="" done=${done} reviewFirst
-    review=${() => effectOf({reload: 'all'})} send=${() => ask('reload', {method: 'POST', timeoutMillis: RELOAD_MILLIS})}
+    review=${() => effectOf({reload: 'all'})} send=${(fields, form, reviewed) => writeReviewed('POST', 'reload', undefined, reviewed, {timeoutMillis: RELOAD_MILLIS})}
     outcome=${(result) => html`<div><${ChangedKeys} nodes=${result.reloaded} /></div>`}><p>${t('configuration.reloadEffect')}</p><//>`;
 }
 
 /** The field of a secret starts empty, so an empty value removes the secret only if the user says so. */
-function Edit({setting, close, done}) {
+function Edit({setting, version, close, done}) {
   const isMasked = setting.value.includes('****');
   const [value, setValue] = useState(isMasked ? '' : setting.value);
   const [removes, setRemoves] = useState(false);
@@ -102,7 +102,7 @@ function Edit({setting, close, done}) {
     done();
   };
   return html`<${ChangeDialog} title=${t('configuration.changeSetting')} close=${finish} outcome=${outcome} review=${() => effectOf({settings})}
-      send=${() => ask('configuration', {method: 'PATCH', body: settings})}>
+      send=${(fields, form, reviewed) => writeReviewed('PATCH', 'configuration', settings, reviewed, {version})}>
     <p><${Prose} text=${meaning(setting)} /></p>
     <${Field} label=${setting.key} hint=${`${t('configuration.defaultLabel', {value: setting.default || t('common.empty')})} ${unit ?? ''}`}>
       ${setting.choices?.length > 0 ? html`<select value=${value} onChange=${(event) => setValue(event.target.value)}>${setting.choices.map((choice) => html`<option value=${choice}>${choice}</option>`)}</select>`
@@ -146,8 +146,8 @@ export function Configuration({me, mayChange, parameters}) {
           [t('configuration.source'), (setting) => html`<${Source} setting=${setting} />`],
           ['', (setting) => mayChange && setting.changeable && html`<div class="actions tight">
             <button class="small" onClick=${() => change(setting)} aria-label=${t('configuration.change', {key: setting.key})}>${t('configuration.changeLabel')}</button>
-            ${setting.overridden && html`<${Reset} setting=${setting} done=${found.reload} />`}</div>`],
+            ${setting.overridden && html`<${Reset} setting=${setting} version=${found.answer.version} done=${found.reload} />`}</div>`],
         ]} /><//>`);
     }}<//>
-    ${changing && html`<${Edit} setting=${changing} close=${() => change(null)} done=${found.reload} />`}`;
+    ${changing && html`<${Edit} setting=${changing} version=${found.answer?.version} close=${() => change(null)} done=${found.reload} />`}`;
 }

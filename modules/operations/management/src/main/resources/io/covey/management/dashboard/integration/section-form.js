@@ -1,9 +1,9 @@
 // Creates, edits and removes a bridge, a sink or a source, which is a named section of the configuration.
 import {html, useEffect, useRef, useState} from '../common/page.js';
-import {ask, useAnswer, withQuery} from '../common/api.js';
+import {ask, useAnswer} from '../common/api.js';
 import {t} from '../i18n/text.js';
 import {Answered, Failure, Field, Notice, Said, address, useWork} from '../common/parts.js';
-import {Change, linesOf, write} from '../common/change.js';
+import {Change, linesOf, write, writeReviewed} from '../common/change.js';
 import {effectOf} from '../common/effect.js';
 
 /**
@@ -19,6 +19,8 @@ import {effectOf} from '../common/effect.js';
  * @property {unknown} [hint]
  * @typedef {{key: string, value: string, overridden: boolean, unit?: string}} Setting
  * @typedef {Record<string, string>} Fields
+ * @typedef {import('../common/change.js').Review} Review
+ * @typedef {{values: Fields, version?: string}} Loaded the settings that a form shows
  */
 
 const MASK = '****';
@@ -136,9 +138,13 @@ function requireAny(changes) {
   return changes;
 }
 
-/** @param {Record<string, string>} changes */
-function save(changes) {
-  return write('PATCH', 'configuration', requireAny(changes));
+/**
+ * @param {Record<string, string>} changes
+ * @param {Review | undefined} reviewed
+ * @param {string | undefined} version
+ */
+function save(changes, reviewed, version) {
+  return writeReviewed('PATCH', 'configuration', requireAny(changes), reviewed, {version});
 }
 
 /**
@@ -179,28 +185,31 @@ export function AddSection({kind, text, inputs, done}) {
   /** @param {Record<string, string>} fields */
   const sectionOf = (fields) => `${kind}.${fields.name}`;
   /** @param {Record<string, string>} fields */
-  async function send(fields) {
+  async function review(fields) {
     const section = sectionOf(fields);
-    if (settingsOf((await ask('configuration')).settings, section).length > 0) {
+    const {settings, version} = await ask('configuration');
+    if (settingsOf(settings, section).length > 0) {
       throw new Error(String(t('section.exists', {name: fields.name})));
     }
-    return save(changesOf(section, inputs, {}, fields));
+    return {...await effectOf({settings: requireAny(changesOf(section, inputs, {}, fields))}, true), version};
   }
-  return html`<${Change} text=${text} kind="main" send=${send} done=${done}>
+  const send = (/** @type {Fields} */ fields, /** @type {FormData} */ _, /** @type {Review | undefined} */ reviewed) =>
+    save(changesOf(sectionOf(fields), inputs, {}, fields), reviewed, reviewed?.version);
+  return html`<${Change} text=${text} kind="main" send=${send} review=${review} done=${done}>
     <${Field} label=${t('bridges.name')} hint=${t('section.nameHint')}><input name="name" required pattern="[a-z0-9][a-z0-9\\-]*" spellcheck=${false} /><//>
     <${Inputs} inputs=${inputs} values=${{}} />
     <${TestButton} sectionOf=${sectionOf} inputs=${inputs} values=${{}} /><//>`;
 }
 
-/** @param {{section: string, inputs: Input[], loaded: Record<string, string>}} properties loaded receives the current values */
+/** @param {{section: string, inputs: Input[], loaded: Loaded}} properties loaded receives the current values */
 function CurrentInputs({section, inputs, loaded}) {
   const found = useAnswer('configuration');
-  /** @param {{settings: Setting[]}} response */
-  function show({settings}) {
-    Object.keys(loaded).forEach((key) => delete loaded[key]); // an option may have been reset since the last edit
-    settingsOf(settings, section).forEach(({key, value}) => Object.assign(loaded, {[key.slice(section.length + 1)]: value}));
-    return html`<${Inputs} inputs=${inputs} values=${loaded} />
-      <${TestButton} sectionOf=${() => section} inputs=${inputs} values=${loaded} />
+  /** @param {{settings: Setting[], version?: string}} response */
+  function show({settings, version}) {
+    loaded.values = Object.fromEntries(settingsOf(settings, section).map(({key, value}) => [key.slice(section.length + 1), value]));
+    loaded.version = version;
+    return html`<${Inputs} inputs=${inputs} values=${loaded.values} />
+      <${TestButton} sectionOf=${() => section} inputs=${inputs} values=${loaded.values} />
       <a href=${address('configuration', {search: `${section}.`})}>${t('section.allSettings')}</a>`;
   }
   return html`<${Answered} from=${found}>${show}<//>`;
@@ -208,11 +217,18 @@ function CurrentInputs({section, inputs, loaded}) {
 
 /** @param {{section: string, inputs: Input[], done: () => void, removed?: () => void}} properties */
 export function EditSection({section, inputs, done, removed = done}) {
-  const [loaded] = useState({});
+  const [loaded] = useState(/** @type {Loaded} */ ({values: {}}));
   const editable = [...inputs.filter((input) => input.key !== 'type'), {key: 'enabled', label: t('section.enabled'), kind: /** @type {const} */ ('switch')}];
   /** @param {Record<string, string>} fields */
-  const changes = (fields) => changesOf(section, Object.keys(loaded).length === 0 ? [] : editable, loaded, fields);
-  const send = (/** @type {Fields} */ fields) => save(changes(fields));
+  const changes = (fields) => changesOf(section, Object.keys(loaded.values).length === 0 ? [] : editable, loaded.values, fields);
+  const send = (/** @type {Fields} */ fields, /** @type {FormData} */ _, /** @type {Review | undefined} */ reviewed) =>
+    save(changes(fields), reviewed, loaded.version);
+  async function reviewRemoval() {
+    const {version} = await ask('configuration');
+    return {...await effectOf({reset: section}), version};
+  }
+  const remove = (/** @type {Fields} */ _, /** @type {FormData} */ __, /** @type {Review | undefined} */ reviewed) =>
+    writeReviewed('DELETE', 'configuration', undefined, reviewed, {query: {key: section}, version: reviewed?.version});
   const review = (/** @type {Fields} */ fields) => effectOf({settings: requireAny(changes(fields))});
   const found = useAnswer('configuration');
   // Only overrides can be removed.
@@ -224,6 +240,5 @@ export function EditSection({section, inputs, done, removed = done}) {
   return html`<${Change} text=${t('section.edit')} title=${section} send=${send} review=${review} done=${reloadAnd(done)}>
       <${CurrentInputs} section=${section} inputs=${editable} loaded=${loaded} /><//>
     ${removable && html`<${Change} text=${t('section.remove')} confirm=${t('section.remove')} title=${section} kind="small danger" done=${reloadAnd(removed)}
-      reviewFirst review=${() => effectOf({reset: section})}
-      send=${() => ask(withQuery('configuration', {key: section}), {method: 'DELETE'})}><p>${t('section.removeEffect')}</p><//>`}`;
+      reviewFirst review=${reviewRemoval} send=${remove}><p>${t('section.removeEffect')}</p><//>`}`;
 }

@@ -4,7 +4,7 @@ import {useAnswer} from '../common/api.js';
 import {bytes, duration, naturally, number, t, wholeUnitOf} from '../i18n/text.js';
 import {Answered, Badge, Card, Field, Notice, Said, Table, Title, address} from '../common/parts.js';
 import {Tabs} from '../common/controls.js';
-import {Change, write} from '../common/change.js';
+import {Change, writeReviewed} from '../common/change.js';
 import {effectOf} from '../common/effect.js';
 import {RemovalDialog, target} from '../common/removal.js';
 import {Inputs, changesOf} from '../integration/section-form.js';
@@ -18,6 +18,8 @@ import {SUBSCRIPTION_TABS} from './subscriptions.js';
  *     connected: number, queued: number, queuedBytes: number, leased: number, lagSeconds: number, deadLetters: number,
  *     deadLettersFull: boolean, history?: import('./group-rewind.js').History}} Group
  * @typedef {import('../integration/section-form.js').Input} Input
+ * @typedef {import('../integration/section-form.js').Loaded} Loaded
+ * @typedef {import('../common/change.js').Review} Review
  * @typedef {Record<string, string>} Fields
  */
 
@@ -63,9 +65,20 @@ function changedKeys(inputs, values, fields) {
 /**
  * @param {string} name
  * @param {unknown[][]} changes
+ * @param {Review | undefined} reviewed
+ * @param {{version?: string, createsOnly?: boolean}} condition
  */
-function declare(name, changes, createsOnly = false) {
-  return write('PUT', `groups/${encodeURIComponent(name)}`, Object.fromEntries(changes), {createsOnly});
+function declare(name, changes, reviewed, condition) {
+  return writeReviewed('PUT', `groups/${encodeURIComponent(name)}`, Object.fromEntries(changes), reviewed, condition);
+}
+
+/**
+ * @param {string} name
+ * @param {unknown[][]} changes
+ * @param {boolean} [creates]
+ */
+function preview(name, changes, creates) {
+  return effectOf({settings: Object.fromEntries(changes.map(([key, value]) => [`groups.${name}.${key}`, value]))}, creates);
 }
 
 /** @param {{value: string, unit?: string}} setting returns its value as it can be typed, such as 7d */
@@ -77,35 +90,40 @@ function withUnit({value, unit}) {
   return Number.isInteger(seconds) ? `${seconds / wholeUnitOf(seconds)}${SUFFIXES[wholeUnitOf(seconds)]}` : `${value}ms`;
 }
 
-/** @param {{done: () => void}} properties */
-function AddGroup({done}) {
+/** @param {{groups: Group[], done: () => void}} properties */
+function AddGroup({groups, done}) {
   const inputs = [...IDENTITY, ...SETTINGS];
-  /** @param {Fields} fields */
-  const send = (fields) => declare(fields.name, changedKeys(inputs, {strategy: 'default', overflow: 'default'}, fields), true);
-  return html`<${Change} text=${t('declared.add')} kind="main" send=${send} done=${done}>
+  const changes = (/** @type {Fields} */ fields) => changedKeys(inputs, {strategy: 'default', overflow: 'default'}, fields);
+  /** The preview of a name that is taken would show the effect of replacing its group. */
+  const review = (/** @type {Fields} */ fields) => groups.some((group) => group.configured && group.name === fields.name)
+    ? Promise.resolve({asks: false, view: null}) : preview(fields.name, changes(fields), true);
+  const send = (/** @type {Fields} */ fields, /** @type {FormData} */ _, /** @type {Review | undefined} */ reviewed) =>
+    declare(fields.name, changes(fields), reviewed, {createsOnly: true});
+  return html`<${Change} text=${t('declared.add')} kind="main" send=${send} review=${review} done=${done}>
     <${Field} label=${t('bridges.name')}><input name="name" required pattern="[A-Za-z0-9][\\w\\-]*" spellcheck=${false} /><//>
     <${Inputs} inputs=${inputs} values=${{}} /><//>`;
 }
 
-/** @param {{name: string, loaded: Fields}} properties loaded receives the current values */
+/** @param {{name: string, loaded: Loaded}} properties loaded receives the current values */
 function CurrentSettings({name, loaded}) {
   const prefix = `groups.${name}.`;
-  /** @param {{settings: import('../integration/section-form.js').Setting[]}} response */
-  function show({settings}) {
-    settings.filter(({key}) => key.startsWith(prefix)).forEach((setting) => Object.assign(loaded, {[setting.key.slice(prefix.length)]: withUnit(setting)}));
-    return html`<${Inputs} inputs=${SETTINGS} values=${loaded} />`;
+  /** @param {{settings: import('../integration/section-form.js').Setting[], version?: string}} response */
+  function show({settings, version}) {
+    loaded.version = version;
+    settings.filter(({key}) => key.startsWith(prefix)).forEach((setting) => Object.assign(loaded.values, {[setting.key.slice(prefix.length)]: withUnit(setting)}));
+    return html`<${Inputs} inputs=${SETTINGS} values=${loaded.values} />`;
   }
   return html`<${Answered} from=${useAnswer('configuration')}>${show}<//>`;
 }
 
 /** @param {{group: Group, deleting: (group: Group) => void, done: () => void}} properties */
 function GroupActions({group, deleting, done}) {
-  const [loaded] = useState({});
-  const changes = (/** @type {Fields} */ fields) => changedKeys(SETTINGS, loaded, {...loaded, ...fields});
-  /** @param {Fields} fields */
-  const review = (fields) => effectOf({settings: Object.fromEntries(changes(fields).map(([key, value]) => [`groups.${group.name}.${key}`, value]))});
-  return html`${group.configured && html`<${Change} text=${t('section.edit')} title=${group.name} done=${done} review=${review}
-      send=${(/** @type {Fields} */ fields) => declare(group.name, changes(fields))}>
+  const [loaded] = useState(/** @type {Loaded} */ ({values: {}}));
+  const changes = (/** @type {Fields} */ fields) => changedKeys(SETTINGS, loaded.values, {...loaded.values, ...fields});
+  const review = (/** @type {Fields} */ fields) => preview(group.name, changes(fields));
+  const send = (/** @type {Fields} */ fields, /** @type {FormData} */ _, /** @type {Review | undefined} */ reviewed) =>
+    declare(group.name, changes(fields), reviewed, {version: loaded.version});
+  return html`${group.configured && html`<${Change} text=${t('section.edit')} title=${group.name} done=${done} review=${review} send=${send}>
       <${CurrentSettings} name=${group.name} loaded=${loaded} /><//>`}
     ${group.history && html`<${RewindActions} name=${group.name} history=${group.history} done=${done} />`}
     <button class="small danger" onClick=${() => deleting(group)}>${t('declared.delete')}</button>`;
@@ -159,7 +177,7 @@ export function DeclaredGroups({parameters: {id}, mayChange}) {
     ${pending.length > 0 && html`<${Notice} kind="warning" title=${t('declared.pending', {names: pending.join(', ')})} />`}
     <${Table} label=${t('declared.title')} rows=${naturally(all, (group) => group.name)} keyOf=${(/** @type {Group} */ group) => group.name}
       columns=${[...COLUMNS, ...all.some((group) => group.history) ? [history] : [], dropped, ...mayChange ? [actions] : []]} empty=${t('declared.none')} />`;
-  return html`<${Title} text=${t('common.subscriptions')}>${mayChange && html`<${AddGroup} done=${found.reload} />`}<//>
+  return html`<${Title} text=${t('common.subscriptions')}>${mayChange && html`<${AddGroup} groups=${all} done=${found.reload} />`}<//>
     <${Tabs} current="declared" pages=${SUBSCRIPTION_TABS} />
     <${Card}><${Answered} from=${found}>${show}<//><//>
     ${selected && html`<h2>${selected.name}</h2>
