@@ -446,11 +446,11 @@ step_restore() { # also grows the partition count
 }
 
 step_correct() { # after the step restore, the volume has the files of two clusters
-  expect_rejected 'formatVersion: 14 is not allowed, because the data' --set formatVersion=14
+  expect_rejected 'formatVersion: 15 is not allowed, because the data' --set formatVersion=15
   upgrade --set formatVersion=auto
   lose_namespace
   # Only the nodes get this variable, so the restored directory does not fit it.
-  ! install_from_backup --set 'formatVersion=14,extraEnv[0].name=COVEY_CLUSTER__PARTITIONS' --set-string 'extraEnv[0].value=7' ||
+  ! install_from_backup --set 'formatVersion=15,extraEnv[0].name=COVEY_CLUSTER__PARTITIONS' --set-string 'extraEnv[0].value=7' ||
     fail "the restore accepted a formatVersion below the backup's"
   documented 'kubectl -n mqtt logs job/mqtt-covey-restore -c restore' 2>restore.log
   grep -q 'because the backup has format version' restore.log || fail "the restore does not name the cause: $(cat restore.log)"

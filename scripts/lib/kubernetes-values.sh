@@ -92,13 +92,13 @@ step_reload() {
 }
 
 connects() { total mqtt_connection_events_total 'event="connected"'; }
-has_raised_format() { (($(metric 0 covey_format_version) > 14)); }
+has_raised_format() { (($(metric 0 covey_format_version) > 15)); }
 has_secret_file() { [ "$(in_node cat /etc/covey/chart/secrets/hook)" = "$1" ]; }
 
 step_live() { # routine changes disconnect nobody
   local pods accepted number
   start_over
-  install --set formatVersion=14
+  install --set formatVersion=15
   start_load
   pods=$(pod_ids)
   accepted=$(connects)

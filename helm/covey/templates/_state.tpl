@@ -27,7 +27,7 @@
   "clustered" (gt $founders 1)
   "watchesReplicas" (and .Values.replicaWatch .Values.persistence.enabled (gt $founders 1))
   "tokensSecret" (or .Values.management.tokensSecret (and $backup.enabled (not $backup.credentialsSecret) (print $name "-backup")))) }}
-{{ range list "initRestore" "initZone" "initHotReload" "initReplicas" "initSecurity" "initSecretVolumes" "nestConfig" "initFormatHold" "initListeners" "initConfig" "initFiles" "validate" "initChecksum" }}
+{{ range list "initRestore" "initZone" "initHotReload" "initReplicas" "initSecurity" "initSecretVolumes" "nestConfig" "initListeners" "initConfig" "initFiles" "validate" "initChecksum" }}
 {{ include (print "covey." .) $ }}
 {{ end }}
 {{ end }}

@@ -12,7 +12,8 @@ metadata:
   annotations:
     covey/replica-count: {{ quote .State.replicaMark }}
     {{- if and .State.seesCluster (not .State.hasOlderImage) }}
-    covey/rollback-check: {{ ternary "holding" "present" .State.holdsFormat }}
+    {{- /* Without it, a return to the chart of Covey 0.6 under Flux would set formatVersion=14. */}}
+    covey/rollback-check: present
     {{- end }}
     {{- if .State.stopped }}
     covey/stopped-at: {{ quote .State.sizeBeforeStop }}

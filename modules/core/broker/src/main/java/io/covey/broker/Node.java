@@ -51,7 +51,6 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionFilter;
 import io.covey.bucket.command.SessionSelection;
 import io.covey.bucket.command.SpaceCommand;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.share.Shortage;
 import io.covey.connection.settings.SessionSettings;
@@ -381,13 +380,10 @@ public final class Node {
 
     /**
      * Sets this node's nearly full limits, so that all nodes reject the publishes for its largest queues. Thread-safe.
-     *
-     * @return false while the cluster's format version does not allow that
      */
-    public boolean shortages(List<Shortage> now) {
+    public void shortages(List<Shortage> now) {
         Shard shard = shards.get(Shortages.SHARD);
         shard.loop.submit(() -> shard.shortages.announce(now));
-        return state.members().formatVersion() >= FormatVersion.FAIR_QUEUES;
     }
 
     /**
@@ -398,7 +394,7 @@ public final class Node {
     public void evict(int partition, SpaceCommand.EvictQueues evict, Consumer<Boolean> done) {
         Shard shard = shards.get(partition % shards.size());
         shard.loop.submit(() -> {
-            if (shard.status.isServing() && shard.status.hasFormat(evict.formatMin())) {
+            if (shard.status.isServing()) {
                 shard.lanes
                         .lane(partition)
                         .submit(evict, true, result -> done.accept(!result.equals(new Result.MessagesDropped(0))));

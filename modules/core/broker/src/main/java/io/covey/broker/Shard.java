@@ -248,7 +248,7 @@ final class Shard implements ShardLifecycle {
 
         SpreadAppends spread = new SpreadAppends(loop, status, lanes);
         RouteCache routes = new RouteCache(self, state, lanes, spread);
-        this.consumers = new GroupConsumers(self, loop, clock, status, state, link, lanes, hints, settings.shared());
+        this.consumers = new GroupConsumers(self, loop, clock, status, link, lanes, hints, settings.shared());
         this.shared = new SharedFanOut(
                 self,
                 loop,
@@ -289,17 +289,11 @@ final class Shard implements ShardLifecycle {
 
         this.eventReports = new EventReports(loop, status, drops, eventInterest, lanes, registry, local);
         this.recorder = new ConnectionRecorder(
-                loop,
-                status,
-                eventInterest,
-                events,
-                lanes,
-                registry,
-                settings.maintenance().lastSeen());
+                eventInterest, events, lanes.count(), settings.maintenance().lastSeen());
         WillPublisher wills = new WillPublisher(this::hasEarlierConnection);
         this.willQueues = new WillQueues(self, publishing, admission, lanes, registry, wills);
         this.pipelines = new PublishPipeline.Context(clock, wheel, status, limits, lanes, admission, path, willQueues);
-        this.delayedPublisher = new DelayedPublisher(publishing, limits, admission, lanes);
+        this.delayedPublisher = new DelayedPublisher(publishing, admission, lanes);
         this.ownership = new SessionOwnership<>(self, loop, status, link, state, clock, registry, wills);
         this.moves = new MoveDelivery(lanes, loads);
         this.outbox = new OutboxDelivery(
@@ -568,7 +562,7 @@ final class Shard implements ShardLifecycle {
 
         @Override
         public ClientEffects effects(ShardConnection client, WireOutput output, ClientReceiver receiver) {
-            return new ClientEffects(client, clock, status, eventReports, output, receiver);
+            return new ClientEffects(client, clock, eventReports, output, receiver);
         }
 
         @Override

@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +57,9 @@ public final class TestBuckets {
     public final List<Submission> submissions = new ArrayList<>();
     /** Decides about each submission; null lets it pass. */
     public Script script = submission -> Fault.NONE;
+
+    /** If set, replaces the commands of each submission. */
+    public @Nullable UnaryOperator<Command> rewrite;
 
     /** The limits that replace those of the constructor, or null. */
     public @Nullable BucketLimits limits;
@@ -126,7 +130,15 @@ public final class TestBuckets {
 
             @Override
             public void submit(int partition, Batch batch, BatchCallback answer) {
-                Submission submission = new Submission(partition, batch);
+                Submission submission = new Submission(
+                        partition,
+                        rewrite == null
+                                ? batch
+                                : new Batch(
+                                        batch.sender(),
+                                        batch.sequence(),
+                                        batch.timeMillis(),
+                                        batch.commands().stream().map(rewrite).toList()));
                 submissions.add(submission);
                 time.after(latencyMicros, () -> arrive(submission, script.fault(submission), answer));
             }

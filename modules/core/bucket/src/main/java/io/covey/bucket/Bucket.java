@@ -507,7 +507,7 @@ public final class Bucket {
     /**
      * Raises an older format to {@link FormatVersion#OLDEST}, and returns whether the format was older. The change is the
      * one that the first batch at that format would make. A replica that is upgraded therefore stays equal to one that is
-     * not, including a replica of the previous release, and a recovery gives the same state whether it finds a snapshot
+     * not, and a recovery gives the same state whether it finds a snapshot
      * from before or after the upgrade.
      */
     public boolean upgrade() {

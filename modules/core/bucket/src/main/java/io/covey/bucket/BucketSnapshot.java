@@ -28,7 +28,7 @@ final class BucketSnapshot {
         SessionSnapshot.write(state.sessions(), queues);
         state.groups().writeSnapshot(queues);
         SessionSnapshot.writeSuperseded(state.sessions(), out);
-        SnapshotSection.writeAll(state, out, format);
+        SnapshotSection.writeAll(state, out);
         state.retained().writeSnapshot(out);
         state.outbox().writeSnapshot(out);
         state.eventLog().writeSnapshot(out);

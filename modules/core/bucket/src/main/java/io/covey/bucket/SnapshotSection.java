@@ -1,7 +1,7 @@
 package io.covey.bucket;
 
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.UnknownFormatException;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 
@@ -184,21 +184,23 @@ enum SnapshotSection {
 
     abstract void read(BucketState state, ByteReader in);
 
-    /** Returns the tag. An earlier format has no end tag, so its tags are numbers that no version of the routes reaches. */
-    private long tag(int format) {
-        return format >= FormatVersion.TAGGED_SECTIONS ? ordinal() + 1L : Long.MAX_VALUE - ordinal();
+    private long tag() {
+        return ordinal() + 1L;
+    }
+
+    /** Returns the tag to read. An earlier format has no end tag, so its tags exceed every version of the routes. */
+    private long tagIn(int format) {
+        return format >= ReplayedFormat.TAGGED_SECTIONS ? tag() : Long.MAX_VALUE - ordinal();
     }
 
     /** Writes the sections that are present, and the version of the routes. */
-    static void writeAll(BucketState state, ByteWriter out, int format) {
+    static void writeAll(BucketState state, ByteWriter out) {
         for (SnapshotSection section : values()) {
             if (section.isPresent(state)) {
-                section.write(state, out.varLong(section.tag(format)));
+                section.write(state, out.varLong(section.tag()));
             }
         }
-        if (format >= FormatVersion.TAGGED_SECTIONS) {
-            out.varLong(END);
-        }
+        out.varLong(END);
         out.varLong(state.index().routes().version());
     }
 
@@ -206,12 +208,12 @@ enum SnapshotSection {
     static void readAll(BucketState state, ByteReader in, int format) {
         long next = in.varLong();
         for (SnapshotSection section : values()) {
-            if (next == section.tag(format)) {
+            if (next == section.tagIn(format)) {
                 section.read(state, in);
                 next = in.varLong();
             }
         }
-        if (format >= FormatVersion.TAGGED_SECTIONS) {
+        if (format >= ReplayedFormat.TAGGED_SECTIONS) {
             if (next != END) {
                 throw new UnknownFormatException("a section of a snapshot", (int) next, values().length);
             }

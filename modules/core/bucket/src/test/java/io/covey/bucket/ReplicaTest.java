@@ -159,7 +159,7 @@ class ReplicaTest {
         if (random.nextInt(10) == 0) {
             list.add(commands.prepare());
         }
-        if (format >= FormatVersion.OWNERS && random.nextInt(10) == 0) {
+        if (random.nextInt(10) == 0) {
             list.add(commands.ownerChange(commands.shard()));
         }
         if (format >= FormatVersion.READ_SCOPES && random.nextInt(4) == 0) {

@@ -149,7 +149,9 @@ class TenantLettersTest {
                     replaySome(random);
                 }
                 purge(queue, TENANTS.get(random.nextInt(3)), random);
-                bucket.restart();
+                if (round == 4) {
+                    bucket.restart(); // upgrades the bucket
+                }
                 assertThat(read(queue))
                         .as("seed %d", seed)
                         .map(TenantLettersTest::describe)
@@ -226,7 +228,9 @@ class TenantLettersTest {
                     bucket.spillAll(512);
                 }
                 purgePartly(TENANTS.get(random.nextInt(3)), random.nextInt(model.size() + 1));
-                bucket.restart();
+                if (round == 9) {
+                    bucket.restart(); // upgrades the bucket
+                }
                 List<Message> stored = read(OF_SINK);
                 assertThat(stored)
                         .as("seed %d", seed)

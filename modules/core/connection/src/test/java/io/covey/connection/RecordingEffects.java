@@ -184,11 +184,6 @@ public class RecordingEffects implements ConnectionEffects, PacketOutput, Publis
     }
 
     @Override
-    public boolean canWithhold() {
-        return true;
-    }
-
-    @Override
     public void withhold(
             long checkedBelow, long[] denied, int heldMessages, long heldBytes, boolean recheck, long acl) {
         throw new AssertionError("withholding needs a bucket");

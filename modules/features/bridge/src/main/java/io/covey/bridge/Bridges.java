@@ -291,7 +291,6 @@ public final class Bridges {
                 network(shard, bytesMax),
                 serving.retained(shard),
                 serving::command,
-                () -> serving.state().members().formatVersion(),
                 bytesMax,
                 new LoopDetector(bridge, all),
                 events.apply(bridge.name()),

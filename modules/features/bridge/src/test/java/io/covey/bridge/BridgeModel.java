@@ -15,7 +15,6 @@ import io.covey.bridge.settings.TopicRule;
 import io.covey.broker.Node;
 import io.covey.bucket.deadletter.MessageLetter;
 import io.covey.bucket.model.BucketLimits;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.QoS;
@@ -46,7 +45,6 @@ public final class BridgeModel implements BridgeEvents, AutoCloseable {
     public BridgeSettings.Limits limits = new BridgeSettings.Limits(0, QoS.EXACTLY_ONCE, 0, 0, 30);
     public QueueLimits queue = QueueLimits.BUCKET_DEFAULTS;
     long deadLetterBytesMax = Long.MAX_VALUE;
-    public int format = FormatVersion.NEWEST;
     int receiveMaximum = 1_024;
     public Bridge bridge;
     public int copiedOut;
@@ -99,7 +97,6 @@ public final class BridgeModel implements BridgeEvents, AutoCloseable {
                         remote.network(cluster.loop()),
                         node.retained(0),
                         node::command,
-                        () -> Math.min(format, node.state().members().formatVersion()),
                         1 << 20,
                         new LoopDetector(settings, List.of(settings)),
                         this,

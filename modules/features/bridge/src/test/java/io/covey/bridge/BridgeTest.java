@@ -10,7 +10,6 @@ import io.covey.bridge.settings.Credentials;
 import io.covey.bridge.settings.StateNotifications;
 import io.covey.bridge.settings.TopicRule;
 import io.covey.bucket.command.Result;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
@@ -110,7 +109,6 @@ class BridgeTest {
                 remote,
                 retained,
                 (clientId, command, response) -> response.accept(described(clientId)),
-                () -> FormatVersion.NEWEST,
                 1 << 20,
                 new LoopDetector(settings, List.of(settings)),
                 recorded,

@@ -138,7 +138,7 @@ public final class DeadLetterQueue {
 
     /**
      * Deletes some of the oldest {@code max} dead letters, up to the first that was published after a cluster time. Returns
-     * their number, which is 0 if none is left. Requires {@link FormatVersion#BOUNDED_PURGES}.
+     * their number, which is 0 if none is left.
      */
     public CompletableFuture<Long> purgeOldest(long max, long untilMillis) {
         return describe()
@@ -179,8 +179,7 @@ public final class DeadLetterQueue {
     }
 
     /**
-     * Deletes a tenant's dead letters, for at most a few seconds. A caller continues with the remaining number. Before {@link
-     * FormatVersion#ORDERED_PURGES}, it examines only the oldest {@code max}, and moves the others among them to the end.
+     * Deletes a tenant's dead letters, for at most a few seconds. A caller continues with the remaining number.
      */
     public CompletableFuture<TenantPurge> purgeTenant(String tenant, long max) {
         long deadlineNanos = System.nanoTime() + PURGE_SLICE.toNanos();
@@ -196,7 +195,7 @@ public final class DeadLetterQueue {
     }
 
     private CompletableFuture<TenantPurge> continuePurge(String tenant, TenantPurge before, long deadlineNanos) {
-        return command(new MaintenanceCommand.PurgeTenantLetters(id, tenant, before.remaining, isReplayedByTime()))
+        return command(new MaintenanceCommand.PurgeTenantLetters(id, tenant, before.remaining, false))
                 .thenCompose(result -> {
                     if (!(result instanceof Result.TenantLettersPurged step)) {
                         throw new DeadLetterException(
@@ -205,18 +204,14 @@ public final class DeadLetterQueue {
                                         : "a failover has interrupted the purge; repeat it");
                     }
                     Node node = serving.get();
-                    boolean inPlace = node != null
-                            && before.remaining > 0
-                            && node.state().members().formatVersion() >= FormatVersion.ORDERED_PURGES;
-                    long unexamined = step.examined() == 0 ? 0 : before.remaining - step.examined();
                     // Letters on disk disappear between the steps.
-                    long purged = inPlace ? Math.max(step.purged(), before.left - step.left()) : step.purged();
-                    TenantPurge now =
-                            new TenantPurge(before.purged + purged, inPlace ? step.left() : unexamined, step.left());
+                    long purged = Math.max(step.purged(), before.left - step.left());
+                    TenantPurge now = new TenantPurge(
+                            before.purged + purged, before.remaining > 0 ? step.left() : 0, step.left());
                     if (now.remaining == 0 || node == null || System.nanoTime() - deadlineNanos > 0) {
                         return CompletableFuture.completedFuture(now);
                     }
-                    return delay(node.operatorLoop(), inPlace ? PURGE_POLL_MICROS : 1)
+                    return delay(node.operatorLoop(), PURGE_POLL_MICROS)
                             .thenCompose(due -> continuePurge(tenant, now, deadlineNanos));
                 });
     }
@@ -260,11 +255,6 @@ public final class DeadLetterQueue {
             var unused = loop.schedule(micros, () -> due.complete(true));
         });
         return due;
-    }
-
-    /** Returns whether a replay numbers the letters by their times, as that of a sink does. */
-    private boolean isReplayedByTime() {
-        return name.owner() == Owner.SINKS;
     }
 
     private long purged(Result.SessionDescription before, Result.@Nullable SessionDescription after) {

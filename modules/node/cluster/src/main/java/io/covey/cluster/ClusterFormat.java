@@ -34,9 +34,9 @@ public final class ClusterFormat {
     /** Begins the key under which a member publishes a limit that a reload has raised. Its UUID follows. */
     private static final String RAISED_LIMIT = "format-limit/";
 
-    private static final String RELEASE_THE_HOLD =
+    private static final String RAISE_THE_VERSION =
             ", but a rolling upgrade needs format version " + FormatVersion.OLDEST
-                    + "; with Covey 0.5 on every node, set cluster.format-version to auto, run covey reload, and wait until covey status shows that version (docs/guides/operate/upgrading.md)";
+                    + "; with Covey 0.6 on every node, set cluster.format-version to auto, run covey reload, and wait until covey status shows that version; or stop all nodes, and start the new release on the same disks (docs/guides/operate/upgrading.md)";
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterFormat.class);
 
@@ -115,10 +115,10 @@ public final class ClusterFormat {
         if (node.supported() < FormatVersion.OLDEST) {
             throw new IllegalStateException(
                     "node " + node.node()
-                            + " runs a release before 0.5, which is too old for a rolling upgrade; take a backup, stop all nodes, and start the new release on the same disks (docs/guides/operate/upgrading.md)");
+                            + " runs a release before 0.6, which is too old for a rolling upgrade; upgrade to 0.6 first, or take a backup, stop all nodes, and start the new release on the same disks (docs/guides/operate/upgrading.md)");
         }
         if (node.limit() < FormatVersion.OLDEST) {
-            throw new IllegalStateException(node.describe() + RELEASE_THE_HOLD);
+            throw new IllegalStateException(node.describe() + RAISE_THE_VERSION);
         }
         throw new IllegalStateException("the cluster's data has format version " + needed + ", but " + node.describe()
                 + ". The version cannot be lowered; "
@@ -169,7 +169,7 @@ public final class ClusterFormat {
      */
     public static void checkVersion(IMap<String, Object> registry) {
         if (registry.get(KEY) instanceof Integer shared && shared < FormatVersion.OLDEST) {
-            throw new ForeignDirectoryException("the cluster writes format version " + shared + RELEASE_THE_HOLD);
+            throw new ForeignDirectoryException("the cluster writes format version " + shared + RAISE_THE_VERSION);
         }
     }
 

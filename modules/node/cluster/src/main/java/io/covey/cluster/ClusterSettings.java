@@ -124,12 +124,9 @@ public record ClusterSettings(
             return (backupCount + 1) / 2;
         }
 
-        /**
-         * Returns how many replicas a batch needs at a format version, including the owner's. Covey 0.5 relies on all of
-         * them in a recovery.
-         */
-        public int replicasForWrite(int formatVersion) {
-            return 1 + (formatVersion < FormatVersion.MAJORITY_WRITES ? backupCount : backupsRequired());
+        /** Returns how many replicas a batch needs, including the owner's. */
+        public int replicasForWrite() {
+            return 1 + backupsRequired();
         }
     }
 
@@ -424,8 +421,8 @@ public record ClusterSettings(
     }
 
     /** Returns how many nodes a cluster of this size needs to serve: an owner also rejects batches without its backups. */
-    public int nodesNeededOf(int count, int formatVersion) {
-        return Math.max(quorumOf(count), buckets.replicasForWrite(formatVersion));
+    public int nodesNeededOf(int count) {
+        return Math.max(quorumOf(count), buckets.replicasForWrite());
     }
 
     private static void require(boolean condition, String message) {

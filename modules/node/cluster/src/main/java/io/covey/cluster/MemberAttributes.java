@@ -29,9 +29,6 @@ public final class MemberAttributes {
     /** Whether the member runs with {@code storage.durability=fsync}. */
     public static final String FSYNC = "covey.fsync";
 
-    /** Covey 0.5 probes only the members that have this attribute. */
-    public static final String EXCLUSION = "covey.exclusion";
-
     /** The attribute that Vert.x reads its node id from. */
     public static final String NODE_ID = "__vertx.nodeId";
 

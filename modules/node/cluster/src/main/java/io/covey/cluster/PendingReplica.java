@@ -89,16 +89,12 @@ public final class PendingReplica {
 
     /**
      * Adopts the owner's position after a tail, which has the senders that a copy from this node's disk does not know
-     * yet. If the owner has sent none, as Covey 0.5 does, the replica is built to find it.
+     * yet.
      */
     public synchronized void adopt(ReplicaCodec.Tail tail) {
-        ReplicaPosition owners = tail.position();
+        ReplicaPosition next = tail.position();
         onDisk = tail.onDisk() == null ? onDisk : tail.onDisk();
-        if (owners == null) {
-            build(null);
-        }
-        ReplicaPosition next = owners == null && failure == null ? bucket.get().position() : owners;
-        if (next == null || !next.version().equals(position.version())) {
+        if (!next.version().equals(position.version())) {
             throw new ReplicaDivergedException(
                     "a copy at " + position.version() + " does not match its owner's replica");
         }

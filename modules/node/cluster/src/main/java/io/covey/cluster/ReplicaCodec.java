@@ -28,14 +28,14 @@ public final class ReplicaCodec {
     /**
      * The batches that bring a copy of a partition to the state {@code end}.
      *
-     * @param position the owner's position in that state; null from Covey 0.5
-     * @param onDisk the bucket's messages on disk in that state; null in a migration, and from Covey 0.5
+     * @param position the owner's position in that state
+     * @param onDisk the bucket's messages on disk in that state; null in a migration
      */
     public record Tail(
             int partition,
             ReplicaVersion end,
             List<AppliedBatch> batches,
-            @Nullable ReplicaPosition position,
+            ReplicaPosition position,
             SpillHost.@Nullable OnDisk onDisk) {}
 
     /** A snapshot, and what a backup needs to confirm the batches that follow it. */
@@ -103,7 +103,7 @@ public final class ReplicaCodec {
                 in.varInt(),
                 ReplicaVersion.read(in),
                 ListCodec.read(in, AppliedBatch::read),
-                in.remaining() > 0 ? ReplicaPosition.read(in) : null,
+                ReplicaPosition.read(in),
                 in.remaining() > 0 ? new SpillHost.OnDisk(ChunkRanges.read(in), in.varLong()) : null);
     }
 }

@@ -20,8 +20,6 @@ import java.util.function.LongSupplier;
  * a part of the member's response time.
  */
 public final class ReplicaSyncs {
-    /** Stands for the replicas of a batch whose owner has not named them. */
-    public static final long ALL_MEMBERS = -1;
 
     /** Stands for the replicas of a batch that needs no sync. */
     public static final long NO_MEMBER = 0;
@@ -111,7 +109,7 @@ public final class ReplicaSyncs {
                 peers.computeIfAbsent(member, Peer::new).next.add(waiter);
             }
         }
-        waiter.failed = replicas != ALL_MEMBERS && found != replicas;
+        waiter.failed = found != replicas;
         if (found == 0) {
             done.accept(false);
         }

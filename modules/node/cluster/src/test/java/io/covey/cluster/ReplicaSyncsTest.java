@@ -70,16 +70,6 @@ class ReplicaSyncsTest {
     }
 
     @Test
-    void allMembersSyncForAnOwnerOfAnEarlierRelease() {
-        await("a", ReplicaSyncs.ALL_MEMBERS);
-        respond(1, 2);
-        assertThat(results).isEmpty();
-        respond(3);
-
-        assertThat(results).containsExactly("a true");
-    }
-
-    @Test
     void requestsAreSpacedOutButDoNotWaitForAResponse() {
         await("first", replicas(1));
         nowMicros = 4_000;

@@ -118,9 +118,9 @@ public final class ClusterKeys {
             .describe("newest format version that the cluster or standalone node may write; 15 keeps a rollback to"
                     + " Covey 0.6 possible; auto: the newest that all nodes support")
             .remedy(
-                    "From Covey 0.5, first set it to auto and reload. From 0.4 or older, take a backup, stop all nodes, and remove this key (docs/guides/operate/upgrading.md)")
+                    "For a rolling upgrade, first set it to auto on the nodes with Covey 0.6, and reload. Otherwise take a backup, stop all nodes, and remove this key (docs/guides/operate/upgrading.md)")
             .reloadableFromFile()
-            .choice("auto", List.of("auto", "14", "15", "16"));
+            .choice("auto", List.of("auto", "15", "16"));
 
     public static final Key<Integer> PARTITIONS = KEYS.define("cluster.partitions")
             .describe("number of partitions that the data is divided into; changing it needs a backup and"

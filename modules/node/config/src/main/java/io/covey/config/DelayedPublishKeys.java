@@ -1,7 +1,5 @@
 package io.covey.config;
 
-import java.time.Duration;
-
 /** The keys of delayed publish. */
 public final class DelayedPublishKeys {
     static final KeyGroup KEYS = new KeyGroup();
@@ -17,12 +15,6 @@ public final class DelayedPublishKeys {
             .describe("maximum number of delayed messages in one partition; all those of one publisher are in the same"
                     + " partition")
             .integer(100_000, 1, 100_000_000);
-
-    public static final Key<Duration> RETRY_TIMEOUT = KEYS.define("mqtt.delayed.retry-timeout")
-            .describe("until the cluster has format version 15: for how long after it became due a delayed message is"
-                    + " retried if a full queue or a retained limit rejects it")
-            .tuning()
-            .duration(Unit.SECONDS, 60, 0, 86_400);
 
     private DelayedPublishKeys() {}
 }

@@ -31,9 +31,9 @@ class ReloadScopeTest {
             listeners.b.port=2 | listeners.b.port=3 log.format=json | listeners.b.port
             listeners.b.port=2 | listeners.b.port=2 listeners.b.password-file=f |
             tenancy.attribute=org | tenancy.attribute=org listeners.b.port=2 listeners.b.tenant=t |
-            cluster.format-version=14 | cluster.format-version=15 |
-            cluster.format-version=14 | |
-            | cluster.format-version=14 | cluster.format-version
+            cluster.format-version=15 | cluster.format-version=16 |
+            cluster.format-version=15 | |
+            | cluster.format-version=15 | cluster.format-version
             cluster.secret=a | cluster.secret=b cluster.former-secret=a |
             cluster.secret=b cluster.former-secret=a | cluster.secret=b |
             cluster.secret=b cluster.former-secret=a | cluster.secret=a |

@@ -653,7 +653,7 @@ public enum Metric {
     ORIGINS_FORGOTTEN(
             Kind.GAUGE,
             "mqtt_qos2_publishers_forgotten",
-            "times that an owned partition evicted deduplication state; from format version 15, only that of sources,"
+            "times that an owned partition evicted deduplication state: only that of sources,"
                     + " republish sinks and replays, or a REST message id that has failed for an hour",
             "Growing: retries may be delivered twice. See docs/internals/internal-limits.md."),
     LAST_SEEN_EVICTED(

@@ -103,7 +103,7 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
         /** Lets stored subscriptions queue the topics that a role has gained. Blocks briefly. */
         default void rolesChanged() {}
 
-        /** Returns the cluster's format version, which limits what the records may contain. */
+        /** Returns the cluster's format version. */
         default int formatVersion() {
             return FormatVersion.OLDEST;
         }
@@ -129,10 +129,9 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
                 new UserRecords(store, new SpreadUsers(transport, TIMEOUT_MILLIS), aclHistory, this::revokeSoon);
         store.onSync(userRecords::refresh);
         this.users = new Users(store, userRecords);
-        this.bans = new Bans(store, node::formatVersion);
+        this.bans = new Bans(store);
         this.tokens = new ApiTokens(
                 store,
-                node::formatVersion,
                 task -> run(() -> {
                     task.run();
                     return true;
@@ -515,7 +514,7 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
     @Override
     public void rehash(String name, String hash, byte[] password) {
         PasswordRehasher active = rehasher;
-        if (active != null && PasswordHash.isWeak(hash) && node.formatVersion() >= FormatVersion.REHASHED_PASSWORDS) {
+        if (active != null && PasswordHash.isWeak(hash)) {
             StoredPassword stored = password(name);
             if (stored != null && stored.hash().equals(hash)) { // otherwise the hash is from a password file
                 active.offer(name, stored, password);

@@ -3,7 +3,6 @@ package io.covey.admin;
 import io.covey.auth.grant.Grant;
 import io.covey.auth.grant.ManagementRole;
 import io.covey.auth.hash.Digest;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.config.ConfigurationException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -22,7 +21,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,7 +51,6 @@ public final class ApiTokens {
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.admin.ApiTokens");
 
     private final AdminStore store;
-    private final IntSupplier formatVersion;
     private final Function<Runnable, CompletableFuture<?>> background;
 
     /** The last use of each token that this node has found in the store, or has tried to store. */
@@ -78,8 +75,7 @@ public final class ApiTokens {
             @Nullable Instant expiresAt) {}
 
     /** @param background runs a task like {@link Administration#run} */
-    ApiTokens(AdminStore store, IntSupplier formatVersion, Function<Runnable, CompletableFuture<?>> background) {
-        this.formatVersion = formatVersion;
+    ApiTokens(AdminStore store, Function<Runnable, CompletableFuture<?>> background) {
         this.background = background;
         this.store = store;
     }
@@ -204,12 +200,6 @@ public final class ApiTokens {
                     "the token '" + token.name() + "' needs a sha256 of 64 lowercase hexadecimal digits");
         }
         ManagementRole role = token.grant().role();
-        if ((role == ManagementRole.SUPPORT || token.expiresAt() != null)
-                && formatVersion.getAsInt() < FormatVersion.SUPPORT_TOKENS) {
-            throw new ConfigurationException(
-                    "a token that expires or has the support role needs cluster.format-version "
-                            + FormatVersion.SUPPORT_TOKENS + "; complete the upgrade");
-        }
         JsonObject json = new JsonObject()
                 .put(DIGEST, digest)
                 .put(OPERATES, role == ManagementRole.OPERATE)

@@ -1,6 +1,5 @@
 package io.covey.admin;
 
-import io.covey.bucket.model.FormatVersion;
 import io.covey.config.AddressRange;
 import io.covey.config.ConfigurationException;
 import io.covey.protocol.Message;
@@ -14,7 +13,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.NavigableMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +30,6 @@ public final class Bans {
     private static final String BY = "by";
 
     private final AdminStore store;
-    private final IntSupplier formatVersion;
 
     /** The distinct prefix lengths of the banned addresses. A lookup masks the client's address with each. */
     private volatile int[] prefixLengths = {};
@@ -61,9 +58,8 @@ public final class Bans {
      */
     public record Ban(Type type, String value, String reason, String by, long ageMillis, long remainingMillis) {}
 
-    Bans(AdminStore store, IntSupplier formatVersion) {
+    Bans(AdminStore store) {
         this.store = store;
-        this.formatVersion = formatVersion;
         store.onBan(this::onRecord);
     }
 
@@ -211,10 +207,6 @@ public final class Bans {
     }
 
     Change change(Type type, String value, String reason, String by, long seconds) {
-        if (type == Type.CERTIFICATE && formatVersion.getAsInt() < FormatVersion.CERTIFICATE_BANS) {
-            throw new ConfigurationException("a ban of a certificate needs cluster.format-version "
-                    + FormatVersion.CERTIFICATE_BANS + "; until then, ban its user or revoke it");
-        }
         if (reason.length() > REASON_CHARS_MAX || reason.chars().anyMatch(Character::isISOControl)) {
             throw new ConfigurationException(
                     "the reason must be one line of at most " + REASON_CHARS_MAX + " characters");

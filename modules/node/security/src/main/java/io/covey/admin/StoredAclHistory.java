@@ -114,7 +114,7 @@ final class StoredAclHistory implements AclHistory {
     boolean onChange() {
         JsonObject migration = store.get(RecordKind.IDENTITY, MIGRATED);
         grantedRole = migration == null ? null : migration.getString(ROLE);
-        // A node of the previous release stores rules without a marker.
+        // Covey 0.5 has stored rules without a marker.
         hasRestrictedUser = hasHadRules(ALL_CLIENTS)
                 || store.records(RecordKind.USER).values().stream()
                         .anyMatch(user -> Users.isRestricted(RecordCache.json(user)));

@@ -461,11 +461,6 @@ final class ClientAdmission {
         }
 
         @Override
-        public boolean ownsByAttribute() {
-            return sessionNames.size() > 1 && sessionNames.get(0).startsWith(OwnerNames.ATTRIBUTE);
-        }
-
-        @Override
         public List<String> aliases() {
             return sessionNames.size() < 2 ? List.of() : sessionNames.subList(1, sessionNames.size());
         }

@@ -7,7 +7,6 @@ import io.covey.admin.TestPartition.Fault;
 import io.covey.auth.grant.Grant;
 import io.covey.auth.grant.ManagementRole;
 import io.covey.auth.password.PasswordFile;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.config.ConfigurationException;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
@@ -40,16 +39,10 @@ class AdministrationTest {
         volatile Map<String, String> overrides = Map.of();
         volatile String invalidValue = "";
         volatile String backupId = "";
-        volatile int formatVersion = FormatVersion.OLDEST;
 
         @Override
         public String backupId() {
             return backupId;
-        }
-
-        @Override
-        public int formatVersion() {
-            return formatVersion;
         }
 
         Optional<LastBackup.Restored> beginBackup(String id) {
@@ -135,13 +128,8 @@ class AdministrationTest {
     }
 
     @Test
-    void aCertificateIsBannedByItsFingerprintOnceAllNodesEnforceThat() {
+    void aCertificateIsBannedByItsFingerprint() {
         String printed = "sha256 Fingerprint=" + "ab:".repeat(31) + "ab";
-        a.formatVersion = FormatVersion.CERTIFICATE_BANS - 1;
-        assertThatThrownBy(() -> a.ban(Bans.Type.CERTIFICATE, printed, 0))
-                .hasMessageContaining("cluster.format-version");
-
-        a.formatVersion = FormatVersion.CERTIFICATE_BANS;
         a.ban(Bans.Type.CERTIFICATE, printed, 0);
 
         assertThat(a.state.bans().list()).extracting(Bans.Ban::value).containsExactly("AB".repeat(32));
@@ -239,8 +227,6 @@ class AdministrationTest {
         Instant start = Instant.parse("2027-01-01T00:00:00Z");
         ApiTokens.Token token =
                 new ApiTokens.Token("help", Grant.of(ManagementRole.SUPPORT), "now", start.plusSeconds(150));
-        assertThatThrownBy(() -> a.run(() -> a.state.tokens().create(token))).hasMessageContaining("format-version 15");
-        a.formatVersion = FormatVersion.NEWEST;
         a.run(() -> a.state.tokens().create(token));
 
         Set<Instant> stored = new LinkedHashSet<>();

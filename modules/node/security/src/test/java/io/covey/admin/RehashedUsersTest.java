@@ -15,7 +15,6 @@ import io.covey.auth.hash.ScramHash;
 import io.covey.auth.password.PasswordFile;
 import io.covey.auth.provider.VerifiedPasswordCache;
 import io.covey.auth.rehash.PasswordRehasher;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.config.ConfigurationLoader;
 import io.covey.connection.spi.AuthenticationStep;
 import io.covey.connection.spi.Credential;
@@ -51,7 +50,6 @@ class RehashedUsersTest implements Administration.Node {
     private final BlockingQueue<PasswordRehasher.Outcome> outcomes = new LinkedBlockingQueue<>();
     private final AuthenticatorChain firstChain = chain(first, true);
     private final AuthenticatorChain secondChain = chain(second, false);
-    private volatile int format = FormatVersion.REHASHED_PASSWORDS;
 
     private AuthenticatorChain chain(Administration node, boolean rehashes) {
         VerifiedPasswordCache cache = new VerifiedPasswordCache();
@@ -66,11 +64,6 @@ class RehashedUsersTest implements Administration.Node {
 
     @Override
     public void disconnectRevoked() {}
-
-    @Override
-    public int formatVersion() {
-        return format;
-    }
 
     @AfterEach
     void close() {
@@ -201,18 +194,15 @@ class RehashedUsersTest implements Administration.Node {
     }
 
     @Test
-    void scramHashesStayAndNothingChangesDuringAnUpgrade() throws Exception {
+    void scramHashesStay() throws Exception {
         String weak = PasswordHash.ofPbkdf2("p".getBytes(UTF_8), 1);
         String scram = ScramHash.of("p".getBytes(UTF_8)).text();
-        importAt(first, "early:" + weak + "\nscram:" + scram + "\nlast:" + weak);
-        format = FormatVersion.REHASHED_PASSWORDS - 1;
-        accepted(firstChain, "early", "p");
-        format = FormatVersion.REHASHED_PASSWORDS;
+        importAt(first, "scram:" + scram + "\nlast:" + weak);
         accepted(firstChain, "scram", "p");
 
         connectAndRehash("last", "p"); // the queue is in order
 
-        assertThat(List.of(hash("early"), hash("scram"))).containsExactly(weak, scram);
+        assertThat(hash("scram")).isEqualTo(scram);
         assertThat(hash("last")).isNotEqualTo(weak);
     }
 

@@ -84,8 +84,8 @@ public final class QueueSpill implements AutoCloseable {
         /** @param done receives whether anything was evicted, unless the incarnation ends first */
         void evict(int partition, SpaceCommand.EvictQueues command, Consumer<Boolean> done);
 
-        /** Announces this node's nearly full limits. Returns whether all nodes enforce them. */
-        boolean announce(List<Shortage> shortages);
+        /** Announces this node's nearly full limits. */
+        void announce(List<Shortage> shortages);
     }
 
     /** The body of a background thread's loop. */
@@ -261,7 +261,7 @@ public final class QueueSpill implements AutoCloseable {
             start();
         }
         if (partitions.get(partition).track(bucket, owned)) {
-            checkBudget();
+            expedite();
         }
         if (owned) {
             loader.poll(partition, bucket);
@@ -281,13 +281,6 @@ public final class QueueSpill implements AutoCloseable {
             }
         } else {
             expedite();
-        }
-    }
-
-    private void checkBudget() {
-        expedite();
-        if (!load.evicts() && !announcer.isEnforced() && spaces.countedBytes() > budget.bytesMax() != full) {
-            reportFull();
         }
     }
 
@@ -327,12 +320,7 @@ public final class QueueSpill implements AutoCloseable {
         if (isVolumeFull()) {
             return "the volume of the queue files is full";
         }
-        if (maintenance.isFilledBySinks()) {
-            return "sinks and dead letters have reached the limit for queues on disk";
-        }
-        long bytes = spaces.countedBytes();
-        boolean over = full ? budget.isAboveTarget(bytes) : bytes > budget.bytesMax();
-        return over && !load.evicts() && !announcer.isEnforced() ? "queues on disk have reached their limit" : "";
+        return maintenance.isFilledBySinks() ? "sinks and dead letters have reached the limit for queues on disk" : "";
     }
 
     public boolean isVolumeFull() {

@@ -10,7 +10,6 @@ final class ShortageAnnouncer {
     private QueueSpill.@Nullable Submitter incarnation;
     private List<Shortage> shares = List.of();
     private volatile boolean paused;
-    private volatile boolean enforced;
 
     synchronized void attach(QueueSpill.Submitter current) {
         incarnation = current;
@@ -34,14 +33,9 @@ final class ShortageAnnouncer {
         return true;
     }
 
-    /** Returns whether the nodes reject only the publishes for large queues, so that a limit need not reject all. */
-    boolean isEnforced() {
-        return enforced;
-    }
-
     private void announce() {
         if (incarnation != null) {
-            enforced = incarnation.announce(
+            incarnation.announce(
                     paused
                             ? Stream.concat(shares.stream(), Stream.of(Shortage.EVICTING))
                                     .toList()

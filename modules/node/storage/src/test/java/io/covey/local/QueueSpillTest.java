@@ -22,7 +22,6 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -330,15 +329,14 @@ class QueueSpillTest {
     @Test
     void aRaisedLimitAcceptsPublishersAgain() {
         SpillingNode node = start(1_000_000, false, false);
-        List<Boolean> full = new CopyOnWriteArrayList<>();
-        node.spill.onFull(full::add);
         node.subscribe(0, "a");
         node.publish(0, "a", 0, 1_300);
 
-        node.spill.setDiskLimit(2_000_000);
+        node.await(() -> !node.shortages.isEmpty());
 
-        node.await(() -> full.size() == 3);
-        assertThat(full).containsExactly(false, true, false);
+        node.spill.setDiskLimit(4_000_000);
+
+        node.await(() -> node.shortages.isEmpty());
     }
 
     @Test
@@ -450,30 +448,16 @@ class QueueSpillTest {
     }
 
     @Test
-    void withoutEvictionPublishersAreRejectedUntilTheQueuesShrink() {
-        SpillingNode node = start(1_000_000, false, false);
-        List<Boolean> full = new CopyOnWriteArrayList<>();
-        node.spill.onFull(full::add);
-        node.subscribe(0, "a");
-
-        node.publish(0, "a", 0, 1_300);
-        assertThat(full).containsExactly(false, true);
-
-        assertThat(node.drain(0, "a", 1_299)).isEqualTo(numbers(0, 1_300));
-        node.await(() -> !full.get(full.size() - 1));
-    }
-
-    @Test
     void aFullNodeAcceptsPublishersAgainWhenEvictionIsEnabled() {
         SpillingNode node = start(1_000_000, false, false);
-        List<Boolean> full = new CopyOnWriteArrayList<>();
-        node.spill.onFull(full::add);
         node.subscribe(0, "a");
         node.publish(0, "a", 0, 1_300);
+
+        node.await(() -> !node.shortages.isEmpty());
 
         node.load.setLimits(BucketLimits.DEFAULT, true);
 
-        node.await(() -> full.equals(List.of(false, true, false)) && node.dropped("a", EVICTED_FOR_DISK) > 0);
+        node.await(() -> node.shortages.isEmpty() && node.dropped("a", EVICTED_FOR_DISK) > 0);
     }
 
     @Test

@@ -36,9 +36,7 @@ class ShortageMonitorTest {
 
     private SpillingNode start(boolean spills) {
         SpillSettings settings = new SpillSettings(spills, 512 << 10, 128 << 10, LIMIT, UNLIMITED, false, 20);
-        SpillingNode node = SpillingNode.start(directory, 2, settings, spills ? 1 << 20 : LIMIT, false, closing);
-        node.selective = true;
-        return node;
+        return SpillingNode.start(directory, 2, settings, spills ? 1 << 20 : LIMIT, false, closing);
     }
 
     private static boolean isBlocked(SpillingNode node, int partition, String topic) {

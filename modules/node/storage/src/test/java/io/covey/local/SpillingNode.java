@@ -62,9 +62,6 @@ final class SpillingNode implements AutoCloseable {
 
     volatile List<Shortage> shortages = List.of();
 
-    /** Whether the cluster is at a format version that enforces {@link #shortages}. */
-    volatile boolean selective;
-
     private final long incarnation = INCARNATIONS.incrementAndGet();
     private final TestLoop loop = new TestLoop("shard-0");
     private final BucketJournal journal;
@@ -148,9 +145,8 @@ final class SpillingNode implements AutoCloseable {
         }
 
         @Override
-        public boolean announce(List<Shortage> now) {
+        public void announce(List<Shortage> now) {
             shortages = now;
-            return selective;
         }
 
         private void submit(int partition, Command command, Consumer<GatewayResponse> done) {

@@ -29,7 +29,6 @@ public final class DelayedApi {
             .id("getDelayedId")
             .summary("Get a delayed message with its payload")
             .error(404, "There is no such message, or it is already being published")
-            .error(409, "The format version is below 15")
             .build(DelayedRead.class, DelayedContent.class);
 
     public static final Endpoint<SingleCancellation, Cancellation> CANCEL = Endpoint.delete("/api/v1/delayed/{id}")

@@ -38,10 +38,7 @@ public final class GroupsApi {
             .description("The settings become runtime overrides of groups.NAME; omitted ones keep their values. The"
                     + " group collects every message that is published after the response. With the header"
                     + " If-None-Match: *, a configured group is not changed.")
-            .error(
-                    409,
-                    ChangeConfirmation.REQUIRED
-                            + "; or it changes the filter, share or tenant of a group, or sets a history below format version 15")
+            .error(409, ChangeConfirmation.REQUIRED + "; or it changes the filter, share or tenant of a group")
             .error(412, ChangeConfirmation.OUTDATED + ", or the group is configured despite If-None-Match")
             .build(DeclareRequest.class, GroupDeclared.class);
 

@@ -78,7 +78,7 @@ public final class SessionsApi {
             .description(
                     "Removes the selected messages that persistent sessions have not been sent yet. The other messages keep their order. id or filter is required.")
             .error(404, "No session has the clientId")
-            .error(409, "The format version is below 15, or match may be meant as a client id")
+            .error(409, "match may be meant as a client id")
             .error(412, Confirmation.OUTDATED)
             .error(429, "A partition has too many unfinished recalls")
             .build(RecallRequest.class, RecallResult.class);

@@ -345,7 +345,7 @@ class LiveChangesTest {
 
     @Test
     void theFormatVersionRisesAndTheSenderTopicsApplyToConnectedClients() throws Exception {
-        start("cluster.format-version=14");
+        start("cluster.format-version=15");
         PlainClient client = connect(node.port(), null);
         client.subscribe("a");
 
@@ -356,7 +356,7 @@ class LiveChangesTest {
         node.await("/metrics", "covey_backup_age_limit_seconds 60");
         client.publish("a", new byte[0]);
         assertThat(new String(client.read(), ISO_8859_1)).contains("sender-client-id");
-        assertThatThrownBy(() -> node.reload("cluster.format-version=14")).hasMessageContaining("cannot be lowered");
+        assertThatThrownBy(() -> node.reload("cluster.format-version=15")).hasMessageContaining("cannot be lowered");
     }
 
     @Test

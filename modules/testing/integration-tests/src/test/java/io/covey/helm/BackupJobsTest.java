@@ -154,8 +154,8 @@ class BackupJobsTest {
 
     @Test
     void theRestoreGetsTheHold() {
-        assertThat(Manifests.maps(Manifests.at(restorePod(RESTORE + "\nformatVersion: 14"), "spec.containers.0.env")))
-                .containsExactly(Map.of("name", "COVEY_CLUSTER_FORMAT_VERSION", "value", "14"));
+        assertThat(Manifests.maps(Manifests.at(restorePod(RESTORE + "\nformatVersion: 15"), "spec.containers.0.env")))
+                .containsExactly(Map.of("name", "COVEY_CLUSTER_FORMAT_VERSION", "value", "15"));
     }
 
     @Test

@@ -65,7 +65,7 @@ class ConfigurationChangeTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "formatVersion: 14",
+                "formatVersion: 15",
                 "rebalance: auto",
                 "auth: {anonymous: true}",
                 "websocket: {enabled: true}",

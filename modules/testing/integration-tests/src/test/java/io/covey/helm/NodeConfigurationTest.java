@@ -143,7 +143,7 @@ class NodeConfigurationTest {
 
     @Test
     void coveyKnowsTheVariablesOfTheStartScript() throws IOException, InterruptedException {
-        Manifests manifests = Chart.render("{replicaCount: 5, formatVersion: 14}");
+        Manifests manifests = Chart.render("{replicaCount: 5, formatVersion: 15}");
         String exported = new PodShell(directory.resolve("pod")).start(manifests, Map.of("MACHINE_NAME", "m1"));
         List<Object> variables =
                 new ArrayList<>(Manifests.maps(manifests.container().get("env")));
@@ -159,7 +159,7 @@ class NodeConfigurationTest {
                         "cluster.initial-members = 5  #",
                         "cluster.zone = m1  #",
                         "cluster.encryption = required  #",
-                        "cluster.format-version = 14  #");
+                        "cluster.format-version = 15  #");
     }
 
     @Test

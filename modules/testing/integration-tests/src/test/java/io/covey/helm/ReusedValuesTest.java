@@ -40,17 +40,17 @@ class ReusedValuesTest {
     }
 
     @Test
-    void anImageBefore05IsRejected() {
-        assertThat(Chart.refusal("image: {tag: 0.4.0}")).contains("needs Covey 0.5 or newer");
-        assertThat(Chart.render("image: {tag: 0.5.0}").pod()).isNotNull();
+    void anImageBefore06IsRejected() {
+        assertThat(Chart.refusal("image: {tag: 0.5.0}")).contains("needs Covey 0.6 or newer");
+        assertThat(Chart.render("image: {tag: 0.6.0}").pod()).isNotNull();
     }
 
     @Test
-    void aReleaseBefore05IsUpgradedOnlyWhileItIsStopped() {
+    void aReleaseBefore06IsUpgradedOnlyWhileItIsStopped() {
         Manifests old = Chart.render("{}");
-        Manifests.map(Manifests.at(old.statefulSet(), "metadata.labels")).put("app.kubernetes.io/version", "0.4.0");
+        Manifests.map(Manifests.at(old.statefulSet(), "metadata.labels")).put("app.kubernetes.io/version", "0.5.0");
         FakeCluster.install(old);
-        assertThat(Chart.refusal("{}")).contains("the running release is 0.4.0", "stop all nodes");
+        assertThat(Chart.refusal("{}")).contains("the running release is 0.5.0", "stop all nodes");
 
         Manifests.map(old.statefulSet().get("spec")).put("replicas", 0);
         FakeCluster.install(old);

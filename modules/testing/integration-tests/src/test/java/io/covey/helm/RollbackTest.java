@@ -53,48 +53,15 @@ class RollbackTest {
     @Test
     void aRevisionThatCannotReadTheDataIsRejected(@TempDir Path directory) throws IOException, InterruptedException {
         Manifests unheld = Chart.renderWithHooks("{}");
-        Manifests held = Chart.renderWithHooks("config: {cluster.format-version: 14}");
+        Manifests held = Chart.renderWithHooks("config: {cluster.format-version: 15}");
 
         assertThat(runHook(unheld, FormatVersion.NEWEST, directory)).isZero();
-        assertThat(runHook(held, 14, directory)).isZero();
+        assertThat(runHook(held, 15, directory)).isZero();
         assertThat(runHook(held, 0, directory)).as("no node is serving").isZero();
-        assertThat(runHook(held, 15, directory)).isOne();
+        assertThat(runHook(held, 16, directory)).isOne();
         assertThat(runHook(unheld, FormatVersion.NEWEST + 1, directory)).isOne();
         assertThat(log.toString())
-                .contains("formatVersion: 14 is not allowed", "image: this release reads up to", "pending-rollback");
-    }
-
-    private static void installWithFlux(Manifests manifests) {
-        Manifests.map(Manifests.at(manifests.statefulSet(), "metadata.labels"))
-                .put("helm.toolkit.fluxcd.io/name", "demo");
-        FakeCluster.install(manifests);
-    }
-
-    @Test
-    void fluxHoldsTheFormatVersionWhileItCouldReturnToARevisionWithoutTheHook() {
-        String hold = "format-version: \"" + FormatVersion.OLDEST + "\"";
-        Manifests released = Chart.render("{}");
-        Manifests.map(Manifests.at(released.statefulSet(), "metadata.annotations"))
-                .remove("covey/rollback-check");
-        FakeCluster.install(released);
-        assertThat(Chart.render("{}", Chart.NEWEST).configuration()).doesNotContain("format-version");
-
-        installWithFlux(released);
-        assertThat(Chart.render("formatVersion: 15", Chart.NEWEST).configuration())
-                .contains("format-version: \"15\"");
-        Manifests upgraded = Chart.render("{}");
-        assertThat(upgraded.configuration()).contains(hold);
-
-        installWithFlux(upgraded);
-        assertThat(Chart.render("{}", Chart.NEWEST).configuration())
-                .as("during the rollout")
-                .contains(hold);
-
-        upgraded.statefulSet().put("status", Map.of("currentRevision", "b", "updateRevision", "b", "readyReplicas", 3));
-        installWithFlux(upgraded);
-        Manifests next = Chart.render("{}", Chart.NEWEST);
-        assertThat(next.configuration()).doesNotContain("format-version");
-        assertThat(next.pod()).isEqualTo(upgraded.pod());
+                .contains("formatVersion: 15 is not allowed", "image: this release reads up to", "pending-rollback");
     }
 
     @Test

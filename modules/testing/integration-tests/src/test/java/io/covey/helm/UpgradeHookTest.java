@@ -137,18 +137,32 @@ class UpgradeHookTest {
     @Test
     void aHoldBelowTheFormatVersionOfTheDataIsRejected() {
         FakeCluster.install(Chart.render("{}"));
-        Manifests held = Chart.renderWithHooks("formatVersion: 14");
-        FakeCluster.serveMetrics("# HELP covey_format_version 8\ncovey_format_version 15.0\n");
+        Manifests held = Chart.renderWithHooks("formatVersion: 15");
+        FakeCluster.serveMetrics("# HELP covey_format_version 8\ncovey_format_version 16.0\n");
 
         assertThat(problems(held))
-                .containsExactly("formatVersion: 14 is not allowed, because the data already has format version 15;"
-                        + " set auto or 15");
-        assertThat(problems(Chart.renderWithHooks("formatVersion: 15"))).isEmpty();
+                .containsExactly("formatVersion: 15 is not allowed, because the data already has format version 16;"
+                        + " set auto or 16");
+        assertThat(problems(Chart.renderWithHooks("formatVersion: 16"))).isEmpty();
         assertThat(warnings).isEmpty();
 
         FakeCluster.serveMetrics("covey_format_version 0.0\n");
         assertThat(problems(held)).isEmpty();
         assertThat(warnings).singleElement().asString().contains("formatVersion was not compared with the data");
+    }
+
+    @Test
+    void aClusterAtAnOlderFormatVersionIsRejectedButAStandaloneNodeIsNot() {
+        FakeCluster.install(Chart.render("{}"));
+        Manifests next = Chart.renderWithHooks("{}");
+        FakeCluster.serveMetrics("covey_format_version 14.0\n");
+        assertThat(problems(next)).singleElement().asString().contains("writes format version 14", "formatVersion=15");
+
+        FakeCluster.clear();
+        FakeCluster.install(Chart.render("replicaCount: 1"));
+        Manifests standalone = Chart.renderWithHooks("replicaCount: 1");
+        FakeCluster.serveMetrics("covey_format_version 14.0\n");
+        assertThat(problems(standalone)).isEmpty();
     }
 
     @Test

@@ -75,6 +75,36 @@ public class ReleasedDataTest {
         assertNothingIsMissing();
     }
 
+    @Test
+    @Tag("sampled")
+    void ofOneNodeThatWasHeldAtFormat14OnceTheHoldIsRemoved() throws Exception {
+        Path data = unpack(Release.HELD, "held-one-node");
+        String identity = Files.readString(data.resolve("covey.node"));
+        assertThat(identity).startsWith("covey-storage 14");
+
+        assertThat(CoveyCommand.run(
+                        2,
+                        "",
+                        List.of(
+                                "start",
+                                "--config=/dev/null",
+                                "--set=node.name=n0",
+                                "--set=storage.directory=" + data,
+                                "--set=cluster.format-version=14")))
+                .contains("cluster.format-version: '14'", "remove this key");
+        assertThat(data.resolve("covey.node")).hasContent(identity);
+
+        nodes.start(data);
+        assertNothingIsMissing();
+    }
+
+    @Test
+    @Tag("sampled")
+    void ofThreeNodesThatWereHeldAtFormat14() throws Exception {
+        nodes.startCluster(unpack(Release.HELD, "held-three-nodes"));
+        assertNothingIsMissing();
+    }
+
     /** Follows docs/guides/operate/backup.md: backs up a running node, and restores the file to one node of a new cluster. */
     @Test
     @Tag("search")

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "scripts/upgrade-test",
         customSynopsis = {
-            "scripts/upgrade-test FROM [TO] [--at-once] [--no-rollback] [--no-fleet] [--steps] [--seed SEED] [--set key=value]...",
+            "scripts/upgrade-test FROM [TO] [--at-once] [--no-rollback] [--no-fleet]  [--seed SEED] [--set key=value]...",
             "       scripts/upgrade-test --compose FROM    (the cluster of docker-compose.yml; needs Docker)"
         },
         mixinStandardHelpOptions = true,
@@ -50,12 +50,6 @@ final class Upgrade implements Callable<Integer> {
             description = "omit the offline fleet, whose tenant and declared groups need Covey 0.3")
     private boolean noFleet;
 
-    @Option(
-            names = "--steps",
-            description = "start without a secret, with users without roles and with a disk that evicts, and take the"
-                    + " upgrade steps from 0.5, including the second rolling restart; omits the load of the groups")
-    private boolean withSteps;
-
     @Option(names = "--seed", paramLabel = "SEED", description = "of an earlier run: which clients move when")
     private long seed = System.nanoTime() % 1_000_000;
 
@@ -81,8 +75,6 @@ final class Upgrade implements Callable<Integer> {
 
     private int rounds;
     private @Nullable UpgradeGroups groups;
-    private @Nullable UpgradeSteps steps;
-    private boolean isSecondRestart;
     private Build current = Build.FROM;
 
     /** The value of {@code cluster.format-version} for the nodes of {@link Build#TO}. */
@@ -123,15 +115,9 @@ final class Upgrade implements Callable<Integer> {
             // Told to end before it is through, it leaves no processes behind.
             Runtime.getRuntime().addShutdownHook(new Thread(cluster::close));
             Round.Site site = new Round.Site(cluster, traffic, new Random(seed));
-            if (withSteps) {
-                steps = new UpgradeSteps(cluster);
-                steps.check();
-            }
             Belongings belongings = new Belongings(cluster);
-            if (steps == null) {
-                groups = shared;
-                groups.start();
-            }
+            groups = shared;
+            shared.start();
             startFleets(cluster, tenantPorts);
             traffic.begin(cluster);
             Round.printHead();
@@ -153,14 +139,8 @@ final class Upgrade implements Callable<Integer> {
 
                 happens(site, belongings, "late rollback", List.of(0), () -> rollBackTooLate(cluster, formats, before));
             }
-            if (steps != null) {
-                restartAgain(site, belongings);
-                System.out.println(steps.finish());
-            }
             NumberedTraffic.Tally tally = traffic.finish();
-            if (groups != null) {
-                System.out.println(groups.finish());
-            }
+            System.out.println(shared.finish());
             for (UpgradeFleet fleet : fleets) {
                 System.out.println(fleet.finish());
             }
@@ -200,15 +180,9 @@ final class Upgrade implements Callable<Integer> {
                     "listeners.fleet.port=" + tenantPort,
                     "listeners.fleet.tenant=" + TENANT));
         }
-        if (withSteps) {
-            all.addAll(UpgradeSteps.BEFORE);
-        }
         all.addAll(assignments);
         if (current == Build.TO) {
             all.add(0, SoakGroup.SPREAD_EARLY);
-            if (withSteps) {
-                all.addAll(isSecondRestart ? UpgradeSteps.AFTER : UpgradeSteps.DURING);
-            }
             all.addAll(laterAssignments);
             all.add("cluster.format-version=" + hold);
         }
@@ -256,17 +230,6 @@ final class Upgrade implements Callable<Integer> {
         }
     }
 
-    private void restartAgain(Round.Site site, Belongings belongings) throws IOException, InterruptedException {
-        isSecondRestart = true;
-        for (int node = NODES - 1; node >= 0; node--) {
-            int restarted = node;
-            happens(site, belongings, "second restart", List.of(node), () -> {
-                stop(site.cluster().node(restarted));
-                site.cluster().restart(restarted);
-            });
-        }
-    }
-
     private void becomeAtOnce(Round.Site site, Belongings belongings, Build build)
             throws IOException, InterruptedException {
         List<Integer> all = List.of(0, 1, 2);
@@ -295,9 +258,6 @@ final class Upgrade implements Callable<Integer> {
         advanceFleets();
         if (groups != null) {
             groups.afterRound();
-        }
-        if (steps != null) {
-            steps.afterRound(!isSecondRestart);
         }
     }
 

@@ -253,21 +253,14 @@ public final class ClusterSimulation {
             disturbances.addDegradedHost();
         }
         hosts.form(scenario.hosts() - (scenario.has(Scenario.Feature.GROWTH) ? 1 : 0));
-        if (tampering == Tampering.NONE
-                && addOn == SimulationAddOn.NONE
-                && scenario.rejectsPublishes()
-                && !hosts.grid().releases().isMixed()) { // format 14 drops them
+        if (tampering == Tampering.NONE && addOn == SimulationAddOn.NONE && scenario.rejectsPublishes()) {
             population.overfillQueues();
         }
         if (tampering == Tampering.NONE ? SimulatedEventReader.isPartOf(seed) : tampering.concernsEvents()) {
             population.readEvents();
         }
         population.addWorkers(workers);
-        // Format 14 drops what the ACL denies.
-        if (tampering == Tampering.NONE
-                && addOn == SimulationAddOn.NONE
-                && seed % ACL_CHANGES_EVERY == 0
-                && !hosts.grid().releases().isMixed()) {
+        if (tampering == Tampering.NONE && addOn == SimulationAddOn.NONE && seed % ACL_CHANGES_EVERY == 0) {
             population.changeAcl(seed);
         }
         if (workers.has(WorkerScenario.Disruption.RESTORES)) {

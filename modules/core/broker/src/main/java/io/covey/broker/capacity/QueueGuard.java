@@ -14,7 +14,6 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SpaceCommand;
 import io.covey.bucket.model.DropReport.Cause;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QuotaReason;
@@ -48,7 +47,6 @@ public final class QueueGuard implements PublishFeatures.Capacity {
     private static final int EXPLAINED_MILLIS = 300_000;
 
     private final EventLoop loop;
-    private final ShardStatus status;
     private final Lanes lanes;
     private final RouteCache routes;
     private final Shortages shortages;
@@ -88,7 +86,6 @@ public final class QueueGuard implements PublishFeatures.Capacity {
             DropReporter drops) {
         this.drops = drops;
         this.loop = loop;
-        this.status = status;
         this.lanes = lanes;
         this.routes = routes;
         this.shortages = shortages;
@@ -127,9 +124,6 @@ public final class QueueGuard implements PublishFeatures.Capacity {
 
     @Override
     public void rejectedByQueue(Publication publication) {
-        if (!status.hasFormat(FormatVersion.FAIR_QUEUES)) {
-            return;
-        }
         boolean first = !watching;
         watching = true;
         watchedUntilMillis = loop.monotonicMillis() + WATCH_MILLIS;

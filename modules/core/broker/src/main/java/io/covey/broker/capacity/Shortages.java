@@ -3,7 +3,6 @@ package io.covey.broker.capacity;
 import io.covey.broker.link.ShardMessage;
 import io.covey.broker.runtime.RepeatingTimer;
 import io.covey.broker.runtime.ShardStatus;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.share.Shortage;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeLink;
@@ -80,10 +79,8 @@ public final class Shortages {
 
     private void send() {
         sentAtMillis = loop.monotonicMillis();
-        if (status.hasFormat(FormatVersion.FAIR_QUEUES)) {
-            ShardMessage.NodeShortages message = new ShardMessage.NodeShortages(state.node(), own);
-            state.members().nodes().forEach(node -> link.send(new ShardAddress(node, SHARD), message));
-        }
+        ShardMessage.NodeShortages message = new ShardMessage.NodeShortages(state.node(), own);
+        state.members().nodes().forEach(node -> link.send(new ShardAddress(node, SHARD), message));
     }
 
     public void received(ShardMessage.NodeShortages message) {

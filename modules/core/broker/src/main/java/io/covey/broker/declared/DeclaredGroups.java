@@ -9,7 +9,6 @@ import io.covey.bucket.command.DeclarationCommand;
 import io.covey.bucket.command.DeclaredGroupsQuery;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeState;
@@ -47,8 +46,6 @@ public final class DeclaredGroups {
 
     private final Set<String> pending = new TreeSet<>();
     private final Set<String> inFlight = new HashSet<>();
-    /** The groups that are stored without their history, because the format version is too low. */
-    private final Set<String> awaitingFormat = new TreeSet<>();
 
     /** The pending groups whose history was removed from the configuration while this node ran. */
     private final Set<String> historyRemoved = new HashSet<>();
@@ -232,26 +229,17 @@ public final class DeclaredGroups {
                         before -> warnOfChange(filter, declaration, deletes, (Result.Ranked) before));
 
         Result[] result = new Result[1];
-        GroupDeclaration supported = keepsHistories() ? declaration : declaration.withHistory(null);
         laneOf(filter)
                 .submit(
-                        new DeclarationCommand.Declare(filter, supported, spreadAfter, deletes),
+                        new DeclarationCommand.Declare(filter, declaration, spreadAfter, deletes),
                         true,
                         new Lane.RouteWaiter(
                                 confirmed -> result[0] = confirmed,
                                 () -> stored(filter, declaration, deletes, result[0])));
-        if (!supported.equals(declaration) && awaitingFormat.add(filter)) {
-            warnings.accept("group " + declaration.name() + " keeps no history until the cluster has format version "
-                    + FormatVersion.GROUP_HISTORY + "; finish the upgrade");
-        }
-    }
-
-    private boolean keepsHistories() {
-        return status.hasFormat(FormatVersion.GROUP_HISTORY);
     }
 
     private boolean deletesHistory(String filter) {
-        return keepsHistories() && (historyDisabled.contains(filter) || historyRemoved.contains(filter));
+        return historyDisabled.contains(filter) || historyRemoved.contains(filter);
     }
 
     private void warnOfChange(String filter, GroupDeclaration next, boolean deletesHistory, Result.Ranked before) {
@@ -324,11 +312,6 @@ public final class DeclaredGroups {
         page.first().forEach(item -> absent.remove(item.filter()));
         absent.removeIf(filter -> page.missing().contains(lanes.partitionOfShared(filter)));
         if (page.first().size() < GROUPS_MAX && pending.addAll(absent)) {
-            storePending();
-        }
-        if (!awaitingFormat.isEmpty() && keepsHistories() && inFlight.isEmpty()) {
-            awaitingFormat.stream().filter(configured::containsKey).forEach(pending::add);
-            awaitingFormat.clear();
             storePending();
         }
     }

@@ -56,7 +56,7 @@ public final class GroupRewinds {
         this.lanes = lanes;
     }
 
-    /** Counts the messages that a rewind would deliver. The cluster must have {@link FormatVersion#GROUP_HISTORY}. */
+    /** Counts the messages that a rewind would deliver.  */
     public void count(String filter, HistoryRange range, BooleanSupplier cancelled, Consumer<Count> done) {
         loop.submit(() -> {
             // Counts of different nodes meet in one bucket.
@@ -113,7 +113,7 @@ public final class GroupRewinds {
 
     /** Reports null if the bucket does not respond in time. */
     private void send(QueueName queue, Command command, Consumer<@Nullable Result> done) {
-        if (!status.takesClients() || !status.hasFormat(command.formatMin())) {
+        if (!status.takesClients()) {
             done.accept(null);
             return;
         }

@@ -148,7 +148,7 @@ public final class DelayedPort {
                         slice.after(), slice.items().stream().filter(wanted).toList(), slice.more())));
     }
 
-    /** Reads one message, as the only item of a page. Requires {@code FormatVersion.BOUNDED_PURGES}. */
+    /** Reads one message, as the only item of a page. */
     public void read(Id id, Consumer<QueryPage<Message>> done) {
         PagedQuery.Reader<Message> reader = queries.reader(new MaintenanceCommand.ReadDelayed(id.key()), result -> {
             List<Message> found = ((Result.QueueContents) result)

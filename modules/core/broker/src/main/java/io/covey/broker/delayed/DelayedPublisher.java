@@ -7,7 +7,6 @@ import io.covey.broker.publish.InternalPublisher;
 import io.covey.broker.publish.Publication;
 import io.covey.broker.publish.RejectionPolicy;
 import io.covey.broker.publish.SinkInput;
-import io.covey.broker.runtime.ShardLimits;
 import io.covey.broker.spi.MessageSource;
 import io.covey.broker.waiting.PendingAuthorizations;
 import io.covey.broker.waiting.WaitingPublish;
@@ -17,7 +16,6 @@ import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.DelayedMessage;
 import io.covey.bucket.model.DropReport.Cause;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.bucket.model.event.TrackedMessage;
@@ -39,7 +37,6 @@ public final class DelayedPublisher {
     private static final int OUTCOME_RETRY_MICROS = 500_000;
 
     private final InternalPublisher.Context context;
-    private final ShardLimits limits;
     private final Admission admission;
     private final Lanes lanes;
     private final PendingAuthorizations unauthorized;
@@ -48,10 +45,9 @@ public final class DelayedPublisher {
 
     private record DueMessage(OutboxEffect.PublishDelayed effect, Runnable done) {}
 
-    public DelayedPublisher(InternalPublisher.Context context, ShardLimits limits, Admission admission, Lanes lanes) {
+    public DelayedPublisher(InternalPublisher.Context context, Admission admission, Lanes lanes) {
         this.lanes = lanes;
         this.context = context;
-        this.limits = limits;
         this.admission = admission;
         this.denials = new DueDenials(context.loop(), admission, lanes);
         this.unauthorized = new PendingAuthorizations(context.loop(), context.status());
@@ -139,20 +135,12 @@ public final class DelayedPublisher {
 
         @Override
         protected boolean retries(Publication publication, QuotaReason rejection) {
-            if ((rejection == QuotaReason.RETAINED_MESSAGES || rejection == QuotaReason.RETAINED_BYTES)
-                    && context.status().hasFormat(FormatVersion.ACCEPTED_MESSAGES)) {
+            if (rejection == QuotaReason.RETAINED_MESSAGES || rejection == QuotaReason.RETAINED_BYTES) {
                 return false; // the store is far above its limits
             }
             Message message = publication.message;
-            int retrySeconds = limits.sessionSettings().extensions().delayed().retrySeconds();
-            // A full node or partition accepts messages again as its queues drain, and is no fault of this message.
-            boolean full = rejection == QuotaReason.NODE
-                    || rejection == QuotaReason.BUCKET
-                    || rejection == QuotaReason.STORAGE;
-            long untilMillis = full
-                    ? message.expiresAtMillis()
-                    : messageOf(publication).effect.dueMillis() + 1_000L * retrySeconds;
-            return message.qos() != QoS.AT_MOST_ONCE && context.nowMillis() < untilMillis;
+            // A full node or partition accepts messages again as its queues drain. A full tenant defers them instead.
+            return message.qos() != QoS.AT_MOST_ONCE && context.nowMillis() < message.expiresAtMillis();
         }
 
         @Override

@@ -4,7 +4,6 @@ import io.covey.broker.link.Channels;
 import io.covey.broker.link.ShardMessage;
 import io.covey.broker.runtime.RepeatingTimer;
 import io.covey.broker.runtime.ShardStatus;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeLink;
 import io.covey.protocol.QoS;
@@ -93,9 +92,7 @@ public final class SlowConsumers {
         }
         ShardMessage.FullQueues full = new ShardMessage.FullQueues(self, filters());
         for (ShardAddress sender : channels.senders()) {
-            if (sender.node() == self.node() || status.hasFormat(FormatVersion.FULL_QUEUES)) {
-                link.send(sender, full);
-            }
+            link.send(sender, full);
         }
         local.announced(full);
     }

@@ -11,7 +11,6 @@ import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.DropReport.Cause;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SharedStrategy;
 import io.covey.bucket.model.event.ClientDetails;
@@ -80,6 +79,7 @@ public final class EventPublisher extends InternalPublisher {
             OutboxEffect.PublishEvents page,
             Runnable done,
             Runnable abandoned) {
+        // An event is stored beyond a limit, and then retried, so that the next page waits.
         super(context, RejectionPolicy.RETRY_ASIDE);
         this.admission = admission;
         this.wallMillis = wallMillis;
@@ -131,16 +131,6 @@ public final class EventPublisher extends InternalPublisher {
         }
     }
 
-    /** Retries a receipt [one outcome], or an event that is stored beyond a limit, so that the next page waits. */
-    @Override
-    protected boolean retries(Publication publication, QuotaReason rejection) {
-        return DeduplicationId.issuerOf(publication.origin()) == Issuer.RECEIPT || isAlwaysStored();
-    }
-
-    private boolean isAlwaysStored() {
-        return context.status().hasFormat(FormatVersion.ACCEPTED_MESSAGES);
-    }
-
     @Override
     protected boolean mayRetry() {
         if (context.status().isStopping()) {
@@ -190,16 +180,6 @@ public final class EventPublisher extends InternalPublisher {
     @Override
     public boolean waitsForFullSink(Publication publication) {
         return DeduplicationId.issuerOf(publication.origin()) == Issuer.RECEIPT;
-    }
-
-    @Override
-    public boolean dropForSinks(Publication publication) {
-        if (isAlwaysStored()) {
-            return false;
-        }
-
-        reportDrop(publication, QuotaReason.STORAGE); // nothing else keeps events from filling the volume
-        return true;
     }
 
     @Override

@@ -106,7 +106,7 @@ final class OfflineSubscriptionChange {
             return;
         }
         loop.schedule(1_000L * ClientSearch.MILLIS_MAX, this::interrupt);
-        withCursor = ShardSubscriptions.keepsCursors(status, clientId);
+        withCursor = ShardSubscriptions.keepsCursors(clientId);
         Command command = change.removes()
                 ? new Command.Unsubscribe(clientId, epoch, List.of(filter()))
                 : new Command.Subscribe(clientId, epoch, List.of(subscription()), withCursor);

@@ -79,6 +79,6 @@ public final class OperatorChanges {
 
     /** Moves an offline session into a tenant, and reports why that failed, or the empty string. */
     public void adopt(String clientId, Namespace tenant, Consumer<String> done) {
-        new SessionAdoption(this, clients, lanes, status, clientId, tenant, done).begin();
+        new SessionAdoption(this, clients, lanes, clientId, tenant, done).begin();
     }
 }

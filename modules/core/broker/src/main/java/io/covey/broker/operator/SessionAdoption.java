@@ -2,12 +2,10 @@ package io.covey.broker.operator;
 
 import io.covey.broker.lane.Lane;
 import io.covey.broker.lane.Lanes;
-import io.covey.broker.runtime.ShardStatus;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionSelection;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.SessionKind;
 import io.covey.protocol.Utf8;
 import io.covey.protocol.topic.Namespace;
@@ -28,7 +26,6 @@ final class SessionAdoption {
     private final OperatorChanges changes;
     private final ClientSearch clients;
     private final Lanes lanes;
-    private final ShardStatus status;
     private final String from;
     private final String to;
     private final Namespace tenant;
@@ -39,14 +36,12 @@ final class SessionAdoption {
             OperatorChanges changes,
             ClientSearch clients,
             Lanes lanes,
-            ShardStatus status,
             String clientId,
             Namespace tenant,
             Consumer<String> done) {
         this.changes = changes;
         this.clients = clients;
         this.lanes = lanes;
-        this.status = status;
         this.from = clientId;
         this.to = tenant.id(clientId);
         this.tenant = tenant;
@@ -77,10 +72,6 @@ final class SessionAdoption {
     }
 
     private void readFlows(Result.SessionDescription old) {
-        if (!status.hasFormat(FormatVersion.ADOPTED_FLOWS)) {
-            create(old, Result.UnfinishedFlows.NONE);
-            return;
-        }
         send(from, new MaintenanceCommand.ReadFlows(from), result -> {
             Result.UnfinishedFlows flows = (Result.UnfinishedFlows) result;
             if (flows.toSequence() - flows.fromSequence() > PACKET_IDS) {

@@ -10,7 +10,6 @@ import io.covey.broker.waiting.WaitingPublish;
 import io.covey.bucket.command.Command.StoreRetained.OnRejection;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.DropReport.Cause;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.control.EventLoop;
 import java.util.ArrayList;
@@ -195,8 +194,6 @@ public abstract class InternalPublisher implements PublicationOwner {
         }
         if (rejection != null) {
             notRetained(publication, rejection);
-        } else if (!context.status.hasFormat(FormatVersion.RETAINED_VERSIONS)) {
-            publication.willVersion = 0; // a node of the previous release could not decode it
         }
         resume();
     }

@@ -105,14 +105,6 @@ public interface PublicationOwner {
         return false;
     }
 
-    /**
-     * Decides about a message that is not rejectable, when both a sink and the storage are full. Returns true, after
-     * reporting the loss, if no sink is to get it.
-     */
-    default boolean dropForSinks(Publication publication) {
-        return false;
-    }
-
     /** Records that the message is sent to a partition without a route for it: for a sink, or for a part of a group. */
     default void sentTo(Publication publication, int partition) {}
 }

@@ -547,9 +547,7 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
                         shard.status.encodeSender(client.identity(), settings),
                         client.remoteAddress(),
                         publication.message,
-                        shard.status.hasFormat(FormatVersion.DELAYED_SUBJECTS)
-                                ? session.credential().subject()
-                                : ""),
+                        session.credential().subject()),
                 publication.delaySeconds,
                 settings.extensions().delayed().partitionMessagesMax(),
                 origin);

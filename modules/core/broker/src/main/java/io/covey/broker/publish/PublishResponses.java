@@ -8,7 +8,6 @@ import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.Tracer;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.model.DropReport.Cause;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.spi.PublishOutcome;
 import io.covey.protocol.ProtocolVersion;
@@ -230,8 +229,7 @@ final class PublishResponses {
         return violation != null
                 && violation.kept()
                 && publication.message.qos() != QoS.AT_MOST_ONCE
-                && (wire.source() == MessageSource.BRIDGE || (reconnectsToRetry() && !violation.disconnectsV3()))
-                && status.hasFormat(FormatVersion.DEAD_LETTERS);
+                && (wire.source() == MessageSource.BRIDGE || (reconnectsToRetry() && !violation.disconnectsV3()));
     }
 
     private void reject(Publication publication, Violation violation) {

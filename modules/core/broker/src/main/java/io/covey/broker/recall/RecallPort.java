@@ -48,8 +48,8 @@ public final class RecallPort {
     }
 
     /**
-     * Continues a recall for about this long, and then waits for the slices in flight. Requires
-     * {@code FormatVersion.RECALLS}. The callback is lost if this node's incarnation ends.
+     * Continues a recall for about this long, and then waits for the slices in flight. The callback
+     * is lost if this node's incarnation ends.
      */
     public void run(Request request, RecallProgress from, int millis, Consumer<Outcome> done) {
         loop.submit(() -> new Run(request, from, loop.monotonicMillis() + millis, done).startRound());

@@ -11,7 +11,6 @@ import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.DropReport;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.bucket.model.event.TrackedMessage;
@@ -146,8 +145,9 @@ public final class TrackedPublishes implements PublishFeatures.Receipts {
             }
             publication.addStep();
             if (unmatched) {
-                boolean retained = publication.isRetained() && status.hasFormat(FormatVersion.RETAINED_RECEIPTS);
-                report(retained ? DeliveryOutcome.RETAINED : DeliveryOutcome.NO_SUBSCRIBERS, publication.origin());
+                report(
+                        publication.isRetained() ? DeliveryOutcome.RETAINED : DeliveryOutcome.NO_SUBSCRIBERS,
+                        publication.origin());
             } else {
                 loop.schedule(1_000L * Math.min(lagMillis, DELAY_MILLIS_MAX), () -> {
                     if (status.mayServe()) {

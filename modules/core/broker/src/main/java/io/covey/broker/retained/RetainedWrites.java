@@ -141,9 +141,8 @@ public final class RetainedWrites {
         LocalTenant tenant = tenants.of(message.topic());
         boolean atQuota = tenant != null && tenant.isRetainedFull();
 
-        // Each copy for a new subscription gets its own delivery receipt [one outcome].
-        Message kept = status.hasFormat(FormatVersion.RETAINED_RECEIPTS) ? message : message.withTracking(false);
-        Command store = new Command.StoreRetained(kept, origin, atQuota, onRejection);
+        // It stays tracked, so each copy for a new subscription gets its own delivery receipt [one outcome].
+        Command store = new Command.StoreRetained(message, origin, atQuota, onRejection);
         partition.lane.submit(store, true, result -> {
             Result.RetainedStored stored = (Result.RetainedStored) result;
             if (tenant != null && stored.refused() == QuotaReason.TENANT) {

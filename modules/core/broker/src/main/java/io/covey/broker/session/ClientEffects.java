@@ -2,7 +2,6 @@ package io.covey.broker.session;
 
 import io.covey.broker.event.EventReports;
 import io.covey.broker.runtime.ShardClock;
-import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.ClientName;
 import io.covey.broker.spi.Redaction;
 import io.covey.broker.spi.Tracer;
@@ -10,7 +9,6 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.DropReport;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.SelfTestClient;
 import io.covey.bucket.model.event.ClientDetails;
 import io.covey.bucket.model.event.DeliveryOutcome;
@@ -41,7 +39,6 @@ import org.jspecify.annotations.Nullable;
 public final class ClientEffects implements ConnectionEffects, ClientName {
     private final ShardConnection client;
     private final ShardClock clock;
-    private final ShardStatus status;
 
     private final EventReports eventReports;
     private final WireOutput output;
@@ -61,13 +58,11 @@ public final class ClientEffects implements ConnectionEffects, ClientName {
     public ClientEffects(
             ShardConnection client,
             ShardClock clock,
-            ShardStatus status,
             EventReports eventReports,
             WireOutput output,
             ClientReceiver receiver) {
         this.client = client;
         this.clock = clock;
-        this.status = status;
 
         this.eventReports = eventReports;
         this.output = output;
@@ -172,11 +167,6 @@ public final class ClientEffects implements ConnectionEffects, ClientName {
     @Override
     public void confirmAcknowledgements() {
         receiver.queue.confirmAcknowledgements();
-    }
-
-    @Override
-    public boolean canWithhold() {
-        return status.hasFormat(FormatVersion.WITHHELD_MESSAGES);
     }
 
     @Override

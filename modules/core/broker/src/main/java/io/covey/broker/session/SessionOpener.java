@@ -394,21 +394,12 @@ public final class SessionOpener {
                 request.expirySeconds(),
                 request.receiveMaximum(),
                 withSender(request.will()),
-                status.hasFormat(FormatVersion.CONFIRMED_CONNECTS) && !output.isInProcess()
-                        ? Command.OpenSession.UNCONFIRMED
-                        : Command.OpenSession.NO_TICKET,
+                output.isInProcess() ? Command.OpenSession.NO_TICKET : Command.OpenSession.UNCONFIRMED,
                 output.queueLimits(),
-                owner(),
+                sessionUser,
                 client.takeDetails(),
-                sessionUser != null && status.hasFormat(FormatVersion.OWNERS) ? credential.aliases() : List.of(),
+                sessionUser != null ? credential.aliases() : List.of(),
                 client.startRecord()));
-    }
-
-    /** Without aliases, a session could not pass from a user to its attribute, and the user would be locked out. */
-    private @Nullable String owner() {
-        return sessionUser != null && !status.hasFormat(FormatVersion.OWNERS) && credential.ownsByAttribute()
-                ? credential.aliases().get(0)
-                : sessionUser;
     }
 
     private @Nullable Will withSender(@Nullable Will will) {

@@ -3,7 +3,6 @@ package io.covey.broker.shared;
 import io.covey.broker.shared.LentMessage.State;
 import io.covey.bucket.loan.GroupDeadLetter.Cause;
 import io.covey.bucket.loan.LoanTag;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration.Retries;
 import io.covey.connection.delivery.LentDeliveries;
 import io.covey.protocol.QoS;
@@ -227,17 +226,8 @@ final class ConnectionLoans {
         }
         for (LentMessage each : open) {
             if (each.retries() == null && each.isSentAt(QoS.EXACTLY_ONCE)) { // [MQTT-4.8.2-5]
-                if (keepsInterrupted()) {
-                    fail(each, Cause.INTERRUPTED, 1);
-                } else {
-                    each.unacknowledged(LentMessage.INTERRUPTED);
-                }
+                fail(each, Cause.INTERRUPTED, 1);
             }
         }
-    }
-
-    /** Returns whether every group makes a dead letter of a QoS 2 message whose delivery is interrupted. */
-    boolean keepsInterrupted() {
-        return shard.hasFormat(FormatVersion.INTERRUPTED_JOBS);
     }
 }

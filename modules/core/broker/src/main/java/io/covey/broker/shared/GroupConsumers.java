@@ -10,7 +10,6 @@ import io.covey.bucket.loan.LoanGrant;
 import io.covey.bucket.model.QueueName;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeLink;
-import io.covey.control.NodeState;
 import io.covey.routing.ShardAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,7 +35,6 @@ public final class GroupConsumers {
     final HintRouter hints;
     final SharedPolicies policies;
     final ShardStatus status;
-    private final NodeState state;
     private final NodeLink link;
     private final Map<Long, LoanFeed> feeds = new HashMap<>();
     private final Map<QueueName, QueueReports> reports = new HashMap<>();
@@ -52,7 +50,6 @@ public final class GroupConsumers {
             EventLoop loop,
             ShardClock clock,
             ShardStatus status,
-            NodeState state,
             NodeLink link,
             Lanes lanes,
             HintRouter hints,
@@ -61,15 +58,10 @@ public final class GroupConsumers {
         this.loop = loop;
         this.clock = clock;
         this.status = status;
-        this.state = state;
         this.link = link;
         this.lanes = lanes;
         this.hints = hints;
         this.policies = policies;
-    }
-
-    boolean hasFormat(int version) {
-        return state.members().formatVersion() >= version;
     }
 
     LoanFeed open(GroupConsumer consumer, QueueName queue) {

@@ -20,7 +20,7 @@ final class LentMessage implements SharedDeliveryCallback {
     /** The User Property that shows an MQTT 5.0 member the number of a message's failed deliveries, plus one. */
     private static final String DELIVERY_COUNT = "covey-delivery-count";
 
-    static final String INTERRUPTED = DropReport.Cause.SESSION_CLOSED.reason();
+    private static final String INTERRUPTED = DropReport.Cause.SESSION_CLOSED.reason();
 
     /** A message passes these in order, and may omit some. {@link ConnectionLoans} lists it from SENT to TIMED_OUT. */
     enum State {
@@ -139,7 +139,7 @@ final class LentMessage implements SharedDeliveryCallback {
 
     @Override
     public boolean interrupted() {
-        return feed.consumer.loans.keepsInterrupted(); // ConnectionLoans.close reports the message
+        return true; // ConnectionLoans.close reports the message
     }
 
     @Override

@@ -5,7 +5,6 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.command.GroupCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupClaim;
 import io.covey.connection.delivery.LentDeliveries;
 import io.covey.protocol.ReasonCode;
@@ -32,7 +31,7 @@ public final class SharedMemberships {
     /** The delay of another join while the parts of an earlier group with the same filter are being deleted. */
     private static final int JOIN_RETRY_MICROS = 20_000;
 
-    /** How often a member that has joined during a rolling upgrade checks whether groups have owners yet. */
+    /** How often a new member checks whether a group that an earlier release has stored has an owner yet. */
     private static final int CLAIM_POLL_MICROS = 1_000_000;
 
     /** How often a client asks a group without an owner, while it waits for such a member. */
@@ -55,7 +54,6 @@ public final class SharedMemberships {
 
     private boolean pumping;
     private boolean isPumpScheduled;
-    private boolean awaitsOwners;
     /** Allocated on first use. */
     private @Nullable ConnectionLoans loans;
     /** The subscriptions that need the next tick, or null if the connection has not requested one. */
@@ -118,7 +116,6 @@ public final class SharedMemberships {
     /** Returns whether a subscription is to a group that the client may join only if {@link #checkOwner} agrees. */
     public boolean dependsOnOwner(Subscription subscription) {
         return TopicFilters.isShared(subscription.filter())
-                && shard.hasFormat(FormatVersion.OWNERS)
                 && !connection.claim(subscription).granted();
     }
 
@@ -245,32 +242,9 @@ public final class SharedMemberships {
         return consumer;
     }
 
-    private @Nullable GroupClaim claim(Subscription subscription, boolean byOperator) {
-        if (!shard.hasFormat(FormatVersion.OWNERS)) {
-            awaitOwners();
-            return null;
-        }
+    private GroupClaim claim(Subscription subscription, boolean byOperator) {
         GroupClaim claim = connection.claim(subscription);
         return byOperator ? new GroupClaim(claim.principals(), true) : claim;
-    }
-
-    /** Joins again when the upgrade is complete. Otherwise the groups would stay without an owner. */
-    private void awaitOwners() {
-        if (awaitsOwners) {
-            return;
-        }
-        awaitsOwners = true;
-        shard.loop.schedule(CLAIM_POLL_MICROS, () -> {
-            awaitsOwners = false;
-            if (!hasGroups() || !connection.session().isOpen()) {
-                return;
-            }
-            if (shard.hasFormat(FormatVersion.OWNERS)) {
-                subscribed.values().forEach(consumer -> rejoin(consumer.subscription()));
-            } else {
-                awaitOwners();
-            }
-        });
     }
 
     /** Returns whether the connection has a Shared Subscription. */

@@ -96,8 +96,6 @@ public final class SinkAppends implements FanOut.Sinks {
             if (full != null && (waits || publication.owner.isRejectable())) {
                 publication.reject(full);
                 report(publication, rows, full);
-            } else if (exhausted && publication.owner.dropForSinks(publication)) {
-                report(publication, rows, full);
             } else {
                 // An event is stored, and then retried until there is space, so that the next ones wait.
                 QuotaReason pause = exhausted && publication.source == MessageSource.EVENT ? full : null;

@@ -7,7 +7,6 @@ import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.tenant.LocalTenant;
 import io.covey.broker.tenant.ShardTenants;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.MemoryShare;
 import io.covey.bucket.model.SessionKind;
 import io.covey.connection.spi.ConnectionEvent;
@@ -121,12 +120,12 @@ public final class ShardSubscriptions {
 
     /** Returns whether a persistent session records how far its retained messages are queued. Only a client's does. */
     boolean keepsCursors(SubscribingClient connection) {
-        return connection.persistent() && keepsCursors(status, connection.clientId());
+        return connection.persistent() && keepsCursors(connection.clientId());
     }
 
     /** Returns whether the persistent session with this client id can continue an interrupted retained search. */
-    public static boolean keepsCursors(ShardStatus status, String clientId) {
-        return status.hasFormat(FormatVersion.RETAINED_CURSORS) && SessionKind.of(clientId) == SessionKind.CLIENT;
+    public static boolean keepsCursors(String clientId) {
+        return SessionKind.of(clientId) == SessionKind.CLIENT;
     }
 
     void reportRejected(SubscribingClient connection, Subscription subscription) {

@@ -19,7 +19,6 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.Result;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.Will;
 import io.covey.protocol.Identity;
@@ -151,11 +150,7 @@ public final class WillQueues implements PendingWills {
         private boolean retrying;
 
         ClientQueue(String clientId) {
-            super(
-                    WillQueues.this.context,
-                    WillQueues.this.context.status().hasFormat(FormatVersion.ACCEPTED_MESSAGES)
-                            ? RejectionPolicy.RETRY_IN_ORDER
-                            : RejectionPolicy.DROP);
+            super(WillQueues.this.context, RejectionPolicy.RETRY_IN_ORDER);
             this.clientId = clientId;
         }
 

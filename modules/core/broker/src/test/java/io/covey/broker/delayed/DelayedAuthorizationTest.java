@@ -7,9 +7,7 @@ import io.covey.broker.TestCluster;
 import io.covey.broker.spi.DueMessageAuthorizer;
 import io.covey.broker.spi.NodeSettings;
 import io.covey.bucket.command.DeclarationCommand;
-import io.covey.bucket.command.DelayedCommand;
 import io.covey.bucket.command.EventCommand;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.connection.settings.DelayedSettings;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.connection.spi.AuthenticationStep;
@@ -100,16 +98,5 @@ class DelayedAuthorizationTest implements Credential, DueMessageAuthorizer {
         isLoaded = true;
         passSeconds(2);
         assertThat(device.payloads()).containsExactly("a", "b", "c");
-    }
-
-    @Test
-    void thePreviousFormatStoresNoSubject() {
-        cluster.atFormat(FormatVersion.DELAYED_SUBJECTS - 1);
-        start().client().connect("ann", true, 0).publish("$delayed/1/door", "open", QoS.AT_LEAST_ONCE);
-        cluster.time.pass(100);
-
-        assertThat(cluster.buckets.commands(DelayedCommand.Store.class))
-                .extracting(store -> store.delayed().subject())
-                .containsExactly("");
     }
 }

@@ -143,7 +143,7 @@ class DelayedPublishTest {
 
     @Test
     void theTopicsAreOrdinaryWhenTheFeatureIsOff() {
-        TestCluster.TestNode node = start(new DelayedSettings(false, 1, 0));
+        TestCluster.TestNode node = start(new DelayedSettings(false, 1));
         TestClient literal = subscriber(node, "literal", 0, "$delayed/#");
         assertThat(publish(node.client().connect("p", true, 0), "$delayed/soon", "x"))
                 .isEqualTo(ReasonCode.SUCCESS);
@@ -152,7 +152,7 @@ class DelayedPublishTest {
 
     @Test
     void aFullStoreRejectsThePublish() {
-        TestCluster.TestNode node = start(new DelayedSettings(true, 1, 0));
+        TestCluster.TestNode node = start(new DelayedSettings(true, 1));
         TestClient publisher = node.client().connect("p", true, 0);
         assertThat(publish(publisher, "$delayed/9/t", "1")).isEqualTo(ReasonCode.SUCCESS);
         assertThat(publish(publisher, "$delayed/9/t", "2")).isEqualTo(ReasonCode.QUOTA_EXCEEDED);
@@ -162,9 +162,9 @@ class DelayedPublishTest {
     }
 
     @Test
-    void aMessageThatIsDueInAFullPartitionOutlastsTheTimeout() {
+    void aMessageThatIsDueInAFullPartitionWaitsForCapacity() {
         cluster = new TestCluster(BucketLimits.builder().bucketBytesMax(20_000).build());
-        TestCluster.TestNode node = start(new DelayedSettings(true, 100, 10));
+        TestCluster.TestNode node = start(new DelayedSettings(true, 100));
         subscriber(node, "offline", 600, "t").disconnect();
         TestClient publisher = node.client().connect("p", true, 0);
         String due = "due".repeat(1_000);
@@ -174,7 +174,7 @@ class DelayedPublishTest {
         }
         assertThat(node.events.shortages).contains(QuotaReason.BUCKET);
 
-        passSeconds(30);
+        passSeconds(90);
         TestClient resumed = node.client().connect("offline", false, 600);
         passSeconds(5);
 
@@ -185,7 +185,7 @@ class DelayedPublishTest {
     @Test
     void aFullQueueTakesTheMessagesThatAreDue() {
         cluster = new TestCluster(BucketLimits.DEFAULT.withQueues(1, 1 << 20, QueueOverflow.REFUSE));
-        TestCluster.TestNode node = start(new DelayedSettings(true, 100, 10));
+        TestCluster.TestNode node = start(new DelayedSettings(true, 100));
         TestClient live = subscriber(node, "live", 0, "t");
         subscriber(node, "offline", 600, "t").disconnect();
         TestClient publisher = node.client().connect("p", true, 0);

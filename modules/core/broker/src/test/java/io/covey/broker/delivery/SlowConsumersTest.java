@@ -12,7 +12,6 @@ import io.covey.broker.tenant.TenantQuota;
 import io.covey.broker.tenant.TenantQuotas;
 import io.covey.broker.tenant.TenantResource;
 import io.covey.bucket.model.DropReason;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.connection.spi.AuthenticationStep;
@@ -283,17 +282,6 @@ class SlowConsumersTest {
                 .extracting(
                         message -> ((ShardMessage.FullQueues) message).filters().size())
                 .containsOnly(SlowConsumers.FILTERS_MAX);
-    }
-
-    @Test
-    void duringAnUpgradeOtherNodesAreNotPausedButTheClientIsDisconnected() {
-        cluster.atFormat(FormatVersion.OLDEST);
-        TestClient slow = stalled(startWithLimit(QueueOverflow.REFUSE));
-
-        publish(publisher(Place.OTHER_NODE, "publisher"), SlowConsumers.BUDGET_MILLIS + 100, "");
-
-        assertThat(cluster.sent).noneMatch(ShardMessage.FullQueues.class::isInstance);
-        assertDisconnected(slow);
     }
 
     @ParameterizedTest

@@ -9,7 +9,6 @@ import io.covey.bucket.BucketStatistics;
 import io.covey.bucket.batch.Spill;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.model.BucketLimits;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.queue.Withholding;
 import io.covey.connection.spi.AuthenticationStep;
@@ -373,14 +372,9 @@ class WithheldMessagesTest {
                 .noneMatch(ack -> ack.reason().isError());
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void theOperatorOrAnEarlierFormatVersionMayHaveThemDropped(boolean byFormat) {
-        if (byFormat) {
-            cluster.atFormat(FormatVersion.OLDEST);
-        } else {
-            policy = new DenialPolicy(DenialPolicy.Publish.REJECT, false);
-        }
+    @Test
+    void theOperatorMayHaveThemDropped() {
+        policy = new DenialPolicy(DenialPolicy.Publish.REJECT, false);
         TestClient shop = start();
         publish(shop, 0, 3, QoS.AT_LEAST_ONCE, "a", "b");
         deny("a");

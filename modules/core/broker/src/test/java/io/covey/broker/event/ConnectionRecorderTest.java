@@ -9,7 +9,6 @@ import io.covey.broker.spi.NodeSettings;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.CommandType;
 import io.covey.bucket.command.Result;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.seen.ConnectionEnd;
 import io.covey.bucket.model.seen.LastConnection;
 import io.covey.protocol.QoS;
@@ -64,12 +63,9 @@ class ConnectionRecorderTest {
     }
 
     @Test
-    void aConnectionFromBeforeTheUpgradeIsRecordedAfterIt() {
-        TestCluster.TestNode node = cluster.atFormat(FormatVersion.OLDEST).start(1, 1);
+    void aBrokenConnectionIsRecordedWithItsLastPacket() {
+        TestCluster.TestNode node = cluster.start(1, 1);
         TestClient device = node.client().connect("device", false, 3_600);
-        assertThat(lastConnection(node)).isNull();
-
-        cluster.atFormat(FormatVersion.LAST_CONNECTIONS);
         for (int i = 0; i < 3; i++) {
             cluster.time.pass(900);
         }

@@ -8,7 +8,6 @@ import io.covey.broker.TestCluster;
 import io.covey.bucket.batch.MemoryPressure;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.model.BucketLimits;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.Partitions;
 import io.covey.connection.subscribe.SubscriptionChange;
 import io.covey.protocol.QoS;
@@ -114,16 +113,13 @@ class OfflineRetainedTest {
         assertThat(receivedAfterReconnect()).containsExactlyInAnyOrderElementsOf(ALL);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {FormatVersion.RETAINED_CURSORS - 1, FormatVersion.RETAINED_CURSORS})
-    void aCompleteSearchLeavesNothingToContinue(int format) {
-        cluster.atFormat(format);
+    @Test
+    void aCompleteSearchLeavesNothingToContinue() {
         start();
         subscribe();
         cluster.time.pass(1_000);
 
-        assertThat(cluster.buckets.commands(Command.FinishRetained.class))
-                .hasSize(format < FormatVersion.RETAINED_CURSORS ? 0 : 1);
+        assertThat(cluster.buckets.commands(Command.FinishRetained.class)).hasSize(1);
         assertThat(receivedAfterReconnect()).containsExactlyInAnyOrderElementsOf(ALL);
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.broker.TestClient;
 import io.covey.broker.TestCluster;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.connection.spi.AuthenticationStep;
 import io.covey.connection.spi.Credential;
 import io.covey.protocol.QoS;
@@ -25,11 +24,6 @@ class OwnerAttributeTest implements Credential {
     }
 
     @Override
-    public boolean ownsByAttribute() {
-        return hasAttribute;
-    }
-
-    @Override
     public List<String> aliases() {
         return hasAttribute ? List.of(user) : List.of();
     }
@@ -45,15 +39,12 @@ class OwnerAttributeTest implements Credential {
     }
 
     @Test
-    void aSessionPassesToTheAttributeOnceTheUpgradeIsComplete() {
-        cluster.atFormat(FormatVersion.OWNERS - 1);
+    void aSessionPassesToTheAttribute() {
         TestCluster.TestNode node = cluster.start(1, 1);
         connect(node);
         hasAttribute = true;
         assertThat(connect(node)).isEqualTo(ReasonCode.SUCCESS);
 
-        cluster.atFormat(FormatVersion.OWNERS);
-        assertThat(connect(node)).isEqualTo(ReasonCode.SUCCESS);
         user = "token-2";
         assertThat(connect(node)).isEqualTo(ReasonCode.SUCCESS);
         hasAttribute = false;

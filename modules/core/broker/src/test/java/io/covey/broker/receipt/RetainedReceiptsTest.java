@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.covey.broker.TestClient;
 import io.covey.broker.TestCluster;
 import io.covey.broker.spi.NodeSettings;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.connection.settings.DelayedSettings;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.connection.subscribe.SubscriptionChange;
@@ -30,7 +29,7 @@ class RetainedReceiptsTest {
     private static final SubscriptionChange ADD =
             new SubscriptionChange(new SubscriptionRequest("cmd/#", QoS.AT_LEAST_ONCE, false, false, 0), false);
 
-    private final Fixture fixture = new Fixture(FormatVersion.NEWEST);
+    private final Fixture fixture = new Fixture();
     private final TestCluster.TestNode node = fixture.node;
 
     /** Two nodes with a publisher and a reader of receipts. */
@@ -40,9 +39,8 @@ class RetainedReceiptsTest {
         final TestClient backend;
         final TestClient reader;
 
-        Fixture(int format) {
+        Fixture() {
             cluster = new TestCluster()
-                    .atFormat(format)
                     .with(NodeSettings.SINGLE.with(SessionSettings.DEFAULT.with(new SessionSettings.Extensions(
                             false, false, DelayedSettings.DEFAULT, List.of("cmd/#"), List.of()))));
             TestCluster.TestNode first = cluster.start(1, 1);
@@ -173,15 +171,5 @@ class RetainedReceiptsTest {
         fixture.retain("");
 
         assertThat(fixture.outcomes()).containsExactly("null dropped no_subscribers");
-    }
-
-    @Test
-    void duringAnUpgradeTheStoredMessageIsNotTracked() {
-        Fixture old = new Fixture(FormatVersion.OLDEST);
-        old.retain("stop");
-
-        old.node.client().connect("device", true, 3_600).subscribe("cmd/#", QoS.AT_LEAST_ONCE);
-
-        assertThat(old.outcomes()).containsExactly("null dropped no_subscribers");
     }
 }

@@ -62,7 +62,7 @@ final class Bench {
     Bench(Row row) {
         this.row = row;
         DelayedSettings delayed =
-                row.obstacle() == Obstacle.DELAYED_COUNT ? new DelayedSettings(true, 0, 60) : DelayedSettings.DEFAULT;
+                row.obstacle() == Obstacle.DELAYED_COUNT ? new DelayedSettings(true, 0) : DelayedSettings.DEFAULT;
         SessionSettings.Extensions extensions = new SessionSettings.Extensions(
                 false, row.sender() == Sender.CERTIFICATE, delayed, List.of("state"), List.of());
         cluster = new TestCluster()

@@ -12,7 +12,6 @@ import io.covey.broker.spi.NodeSettings;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.DropReport;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.connection.settings.DelayedSettings;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.protocol.Properties;
@@ -49,10 +48,10 @@ class RejectedUpdateTest {
         private final TestCluster cluster;
         private final TestCluster.TestNode node;
 
-        Fixture(BucketLimits limits, int format, boolean sparkplugAware) {
+        Fixture(BucketLimits limits, boolean sparkplugAware) {
             SessionSettings session = SessionSettings.DEFAULT.with(
-                    new SessionSettings.Extensions(false, sparkplugAware, new DelayedSettings(true, 100, 3)));
-            cluster = new TestCluster(limits).atFormat(format).with(NodeSettings.SINGLE.with(session));
+                    new SessionSettings.Extensions(false, sparkplugAware, new DelayedSettings(true, 100)));
+            cluster = new TestCluster(limits).with(NodeSettings.SINGLE.with(session));
             node = cluster.start(1, 2);
             node.node.accountTo(new NodeAccount(1L << 30, Long.MAX_VALUE, new StoredMemory() {
                 @Override
@@ -64,7 +63,7 @@ class RejectedUpdateTest {
         }
 
         Fixture(Limit limit) {
-            this(limit.limits, FormatVersion.NEWEST, false);
+            this(limit.limits, false);
         }
 
         TestClient v5() {
@@ -167,17 +166,11 @@ class RejectedUpdateTest {
     @ParameterizedTest
     @EnumSource(Limit.class)
     void aWillExceedsTheLimit(Limit limit) { // [MQTT-3.1.2-15]
-        assertThat(afterWill(limit, FormatVersion.NEWEST).retained(TOPIC)).containsExactly(LARGE);
+        assertThat(afterWill(limit).retained(TOPIC)).containsExactly(LARGE);
     }
 
-    @ParameterizedTest
-    @EnumSource(Limit.class)
-    void aWillDeletesTheOldValueAtFormat14(Limit limit) {
-        afterWill(limit, FormatVersion.OLDEST).assertDeleted(TOPIC);
-    }
-
-    private static Fixture afterWill(Limit limit, int format) {
-        Fixture full = new Fixture(limit.limits, format, false);
+    private static Fixture afterWill(Limit limit) {
+        Fixture full = new Fixture(limit.limits, false);
         Connect.Will will = new Connect.Will(TOPIC, LARGE.getBytes(UTF_8), QoS.AT_LEAST_ONCE, true, Properties.EMPTY);
         full.node.client().connect("dying", true, 0, will).breakConnection();
         full.passSeconds(1);
@@ -185,26 +178,8 @@ class RejectedUpdateTest {
     }
 
     @Test
-    void atFormat14ADelayedMessageDeletesTheOldValueWhenItsRetriesEnd() {
-        Fixture full = new Fixture(Limit.RETAINED_BYTES.limits, FormatVersion.OLDEST, false);
-        full.publish(full.v5(), "$delayed/1/" + TOPIC, LARGE, QoS.AT_LEAST_ONCE);
-        full.passSeconds(2);
-        full.assertKept();
-        full.passSeconds(4);
-        full.assertDeleted(TOPIC);
-    }
-
-    @Test
-    void atFormat14ADelayedQos0MessageDeletesTheOldValueImmediately() {
-        Fixture full = new Fixture(Limit.RETAINED_BYTES.limits, FormatVersion.OLDEST, false);
-        full.publish(full.v5(), "$delayed/1/" + TOPIC, LARGE, QoS.AT_MOST_ONCE);
-        full.passSeconds(2);
-        full.assertDeleted(TOPIC);
-    }
-
-    @Test
     void aSparkplugBirthDeletesTheOldCertificate() {
-        Fixture full = new Fixture(Limit.RETAINED_BYTES.limits, FormatVersion.NEWEST, true);
+        Fixture full = new Fixture(Limit.RETAINED_BYTES.limits, true);
         String certificate = "$sparkplug/certificates/" + TOPIC;
         assertThat(full.retained(certificate)).containsExactly("old");
         full.v5().publish(TOPIC, LARGE, QoS.AT_LEAST_ONCE);

@@ -124,17 +124,15 @@ class AbandonedBacklogTest implements DeadLetterBudget {
         assertThat(letters()).map(AbandonedBacklogTest::payload).containsExactlyInAnyOrderElementsOf(jobs(10, 15));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {14, 15})
-    void theBacklogIsDroppedAndReportedDuringAnUpgradeAndAtTheLimit(int format) {
-        groups = new GroupFixture(new TestCluster().atFormat(format), 0);
-        keeps = format == 14;
+    @Test
+    void theBacklogIsDroppedAndReportedAtTheLimit() {
+        keeps = false;
         hungWorker(20, 0).breakConnection();
         groups.passSeconds(2);
 
         groups.assertDrained();
         assertThat(groups.cluster.buckets.commands(DeclarationCommand.StoreDeadLetter.class))
-                .hasSize(format == 14 ? 0 : 20);
+                .hasSize(20);
     }
 
     @Test

@@ -8,8 +8,8 @@ import io.covey.bucket.command.AccessCommand;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.deadletter.DeadLetterBudget;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.Partitions;
 import io.covey.connection.spi.AuthenticationStep;
@@ -46,6 +46,7 @@ class GroupOwnerTest {
     });
     private final List<TestClient> outsiders = new ArrayList<>();
     private int connections;
+    private boolean withoutOwners;
 
     private final class User implements Permissions, Credential {
         private final String name;
@@ -71,7 +72,7 @@ class GroupOwnerTest {
 
         @Override
         public boolean mayJoinForeign(String group, QoS qos) {
-            return name.equals("admin");
+            return withoutOwners || name.equals("admin");
         }
 
         @Override
@@ -104,6 +105,26 @@ class GroupOwnerTest {
                 .next()
                 .client(connections++ % 2)
                 .connect(clientId, !persistent, persistent ? 3_600 : 0);
+    }
+
+    /** Sets whether members join as they did before format version 15, which leaves a stored group without an owner. */
+    private void joinWithoutOwners(boolean now) {
+        withoutOwners = now;
+        cluster.buckets.rewrite = command -> now && command instanceof SharedCommand.Join join
+                ? new SharedCommand.Join(
+                        join.filter(),
+                        join.clientId(),
+                        join.incarnation(),
+                        join.epoch(),
+                        join.shard(),
+                        join.durable(),
+                        join.qos(),
+                        join.window(),
+                        join.completed(),
+                        join.policy(),
+                        join.packetBytesMax(),
+                        null)
+                : command;
     }
 
     private ReasonCode join(TestClient client, QoS qos) {
@@ -289,14 +310,15 @@ class GroupOwnerTest {
     }
 
     @Test
-    void membersFromBeforeTheUpgradeStayAndAConnectedOneBecomesTheOwner() {
-        cluster.atFormat(FormatVersion.OWNERS - 1);
-        join(connect("worker-1", false), QoS.AT_LEAST_ONCE);
+    void membersFromBeforeTheUpgradeStayAndTheFirstToConnectBecomesTheOwner() {
+        joinWithoutOwners(true);
+        createOfflineWorker();
         TestClient stored = connect("reader-1", true);
         assertThat(join(stored, QoS.AT_LEAST_ONCE)).isEqualTo(ReasonCode.GRANTED_QOS_1);
         stored.disconnect();
 
-        cluster.atFormat(FormatVersion.OWNERS);
+        joinWithoutOwners(false);
+        connect("worker-0", true);
         pass(1_500);
 
         assertThat(join(connect("reader-2", false), QoS.AT_LEAST_ONCE)).isEqualTo(ReasonCode.NOT_AUTHORIZED);
@@ -306,13 +328,13 @@ class GroupOwnerTest {
 
     @Test
     void theBacklogOfOfflineMembersFromBeforeTheUpgradeGoesToNoOutsiderOrDeniedMember() {
-        cluster.atFormat(FormatVersion.OWNERS - 1);
+        joinWithoutOwners(true);
         createOfflineWorker();
         TestClient stored = connect("auditor-1", true);
         join(stored, QoS.AT_LEAST_ONCE);
         stored.disconnect();
         publish("job", QoS.AT_LEAST_ONCE);
-        cluster.atFormat(FormatVersion.OWNERS);
+        joinWithoutOwners(false);
         deniedUsers.add("auditor");
 
         assertThat(join(connect("reader-1", false), QoS.AT_LEAST_ONCE)).isEqualTo(ReasonCode.NOT_AUTHORIZED);
@@ -329,22 +351,6 @@ class GroupOwnerTest {
 
         assertThat(worker.payloads()).containsExactly("job");
         assertThat(join(connect("colleague-1", false), QoS.AT_LEAST_ONCE)).isEqualTo(ReasonCode.GRANTED_QOS_1);
-    }
-
-    @Test
-    void aWorkerThatSubscribesDuringTheUpgradeWaitsForTheOwner() {
-        cluster.atFormat(FormatVersion.OWNERS - 1);
-        join(connect("worker-1", false), QoS.AT_LEAST_ONCE);
-        cluster.atFormat(FormatVersion.OWNERS);
-
-        TestClient worker = connect("worker-2", false);
-        worker.subscribe(GROUP, QoS.AT_LEAST_ONCE);
-        pass(2_500);
-
-        assertThat(worker.all(SubAck.class))
-                .singleElement()
-                .extracting(SubAck::reasons)
-                .isEqualTo(List.of(ReasonCode.GRANTED_QOS_1));
     }
 
     @Test

@@ -5,11 +5,9 @@ import static io.covey.broker.shared.DeclaredGroupFixture.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.broker.TestClient;
-import io.covey.broker.TestCluster;
 import io.covey.broker.declared.GroupRewinds;
 import io.covey.broker.declared.GroupRewinds.Outcome;
 import io.covey.bucket.batch.Spill;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.QueueOverflow;
@@ -121,19 +119,6 @@ class GroupRewindTest {
 
         assertThat(fixture.groups.spreadGroups()).isEqualTo(1);
         assertThat(status().size().bytes()).isBetween(30_000L, 60_000L);
-    }
-
-    @Test
-    void anEarlierFormatGetsTheGroupWithoutItsHistory() {
-        fixture = new DeclaredGroupFixture(new TestCluster().atFormat(FormatVersion.GROUP_HISTORY - 1), 0);
-        List<String> warnings = new ArrayList<>();
-        fixture.port().warnWith(warnings::add);
-        declare(SharedStrategy.ROUND_ROBIN, QueueLimits.BUCKET_DEFAULTS, 1 << 30);
-        fixture.groups.passSeconds(5);
-
-        assertThat(fixture.list().get(0).declaration().history()).isNull();
-        assertThat(warnings).singleElement().asString().contains("keeps no history until");
-        assertThat(start(ALL)).isEqualTo(Outcome.UNAVAILABLE);
     }
 
     @Test

@@ -128,11 +128,9 @@ class InterruptedMemberTest implements DeadLetterBudget {
         assertThat(fixture.groups.cluster.buckets.replicasAreEqual()).isTrue();
     }
 
-    @ParameterizedTest
-    @CsvSource({"14, true, SESSION_CLOSED", "15, false, MEMBER_LOST"})
-    void aJobIsDroppedAndReportedOnceDuringAnUpgradeAndAtTheLimit(int format, boolean fits, DropReport.Cause cause) {
-        fixture = new DeclaredGroupFixture(new TestCluster().atFormat(format), 0);
-        keeps = fits;
+    @Test
+    void aJobIsDroppedAndReportedOnceAtTheLimit() {
+        keeps = false;
         TestClient worker = hungWorker(start(2), 1);
         TestClient colleague = join(fixture.groups.node(), "colleague");
 
@@ -140,7 +138,7 @@ class InterruptedMemberTest implements DeadLetterBudget {
         fixture.groups.passSeconds(3);
 
         assertThat(colleague.payloads()).isEmpty();
-        assertThat(drops()).map(DropReport::cause).containsExactly(cause);
+        assertThat(drops()).map(DropReport::cause).containsExactly(DropReport.Cause.MEMBER_LOST);
         fixture.groups.assertDrained();
     }
 

@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.covey.broker.TestClient;
 import io.covey.broker.TestCluster;
 import io.covey.bucket.command.SharedCommand;
-import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.FormatVersion;
-import io.covey.bucket.model.Partitions;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import java.util.ArrayList;
@@ -23,12 +21,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ValueSource(ints = {FormatVersion.OLDEST, FormatVersion.NEWEST})
 class SharedSubscriptionTest {
     private final TestCluster cluster = new TestCluster();
-    private final int format;
     private final TestCluster.TestNode first;
     private final TestCluster.TestNode second;
 
     SharedSubscriptionTest(int format) {
-        this.format = format;
         cluster.atFormat(format);
         first = cluster.start(1, 2);
         second = cluster.start(2, 1);
@@ -236,15 +232,9 @@ class SharedSubscriptionTest {
         a.breakConnection();
         cluster.time.pass(1_000);
 
-        if (format < FormatVersion.DEAD_LETTERS) {
-            assertThat(cluster.buckets
-                            .owner(Partitions.ofShared("$share/g/t", TestCluster.PARTITIONS))
-                            .takeDrops())
-                    .containsExactly(new DropReport("$share/g/t", DropReport.Cause.GROUP_ENDED, 0, "t", 2));
-        } else { // these nodes are configured to keep no backlogs
-            assertThat(cluster.buckets.commands(SharedCommand.DeclineTransfer.class))
-                    .hasSize(2);
-        }
+        // These nodes are configured to keep no backlogs.
+        assertThat(cluster.buckets.commands(SharedCommand.DeclineTransfer.class))
+                .hasSize(2);
         assertThat(first.events.lost).isEmpty();
         assertThat(second.events.lost).isEmpty();
     }

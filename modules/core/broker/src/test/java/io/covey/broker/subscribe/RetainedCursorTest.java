@@ -6,10 +6,8 @@ import io.covey.broker.TestBuckets.Fault;
 import io.covey.broker.TestClient;
 import io.covey.broker.TestCluster;
 import io.covey.broker.spi.NodeSettings;
-import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.model.BucketLimits;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
@@ -174,15 +172,5 @@ class RetainedCursorTest {
 
         assertThat(resume(restored, restored.nodes.values().iterator().next()).payloads())
                 .containsExactlyInAnyOrderElementsOf(all);
-    }
-
-    @Test
-    void thePreviousFormatGetsNoCursors() {
-        TestCluster upgrading = new TestCluster().atFormat(FormatVersion.OLDEST);
-
-        upgrading.start(1, 1).client().connect("reader", true, 600).subscribe("state/#", QoS.AT_LEAST_ONCE);
-
-        assertThat(upgrading.buckets.commands(Command.Subscribe.class)).noneMatch(Command.Subscribe::withCursors);
-        assertThat(upgrading.buckets.commands(Command.FinishRetained.class)).isEmpty();
     }
 }

@@ -7,7 +7,6 @@ import io.covey.broker.TestBuckets.Fault;
 import io.covey.broker.TestClient;
 import io.covey.broker.TestCluster;
 import io.covey.bucket.command.Command;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
 import io.covey.protocol.QoS;
@@ -141,16 +140,5 @@ class AbandonedConnectTest {
         visit();
 
         assertThat(cluster.buckets.commands(Command.OpenSession.class)).hasSize(1);
-    }
-
-    @Test
-    void thePreviousFormatGetsNoNewTicket() {
-        TestCluster upgrading = new TestCluster().atFormat(FormatVersion.OLDEST);
-
-        upgrading.start(1, 1).client().connect("device", true, 600);
-
-        assertThat(upgrading.buckets.commands(Command.OpenSession.class))
-                .extracting(Command.OpenSession::ticket)
-                .containsExactly(Command.OpenSession.NO_TICKET);
     }
 }

@@ -10,8 +10,4 @@ public enum SyncNeed {
 
     /** A client would also disagree with its session about a Packet Identifier, and drop or repeat a QoS 2 message. */
     QOS_2_STATE;
-
-    public SyncNeed max(SyncNeed other) {
-        return compareTo(other) >= 0 ? this : other;
-    }
 }

@@ -37,7 +37,7 @@ public record QueuePart(
     private static final int WITH_SURVEY = 4;
     private static final int WITH_PROGRESS = 64;
 
-    /** The result of a {@link QueueRead.Search}. A {@link RunSurvey} requires {@code FormatVersion.RECALLS}. */
+    /** The result of a {@link QueueRead.Search}. */
     public sealed interface Finding permits RunSurvey, HistoryWindow.Progress {
         void write(ByteWriter out);
     }
@@ -78,7 +78,6 @@ public record QueuePart(
         EVICTED(DropReport.Cause.EVICTED_FOR_DISK),
         UNREADABLE(DropReport.Cause.UNREADABLE),
         TENANT_QUOTA(DropReport.Cause.TENANT_QUOTA),
-        /** Requires {@code FormatVersion.ORDERED_PURGES}. */
         DELETED(DropReport.Cause.DELETED);
 
         private final DropReport.Cause cause;

@@ -98,8 +98,7 @@ public sealed interface Command {
      * @param user the authenticated user to bind the session to, or {@link #ANONYMOUS}. Null disables binding: any
      *     client may open the session, and an existing binding is removed
      * @param client null unless something selects client events
-     * @param aliases other names that the client has proved. A session that is bound to one passes to {@code user}.
-     *     Any needs {@link FormatVersion#OWNERS}
+     * @param aliases other names that the client has proved. A session that is bound to one passes to {@code user}
      * @param start what to record about the connection, or null for nothing
      */
     record OpenSession(
@@ -270,17 +269,6 @@ public sealed interface Command {
         }
 
         @Override
-        public int formatMin() {
-            if (start != null) {
-                return FormatVersion.LAST_CONNECTIONS;
-            }
-            if (ticket == UNCONFIRMED) {
-                return FormatVersion.CONFIRMED_CONNECTS;
-            }
-            return aliases.isEmpty() ? ANY_FORMAT : FormatVersion.OWNERS;
-        }
-
-        @Override
         public int tag() {
             if (start != null) {
                 return CommandType.OPEN_RECORDED_TAG;
@@ -396,11 +384,6 @@ public sealed interface Command {
         @Override
         public CommandType type() {
             return CommandType.CLOSE_SESSION;
-        }
-
-        @Override
-        public int formatMin() {
-            return end == null ? ANY_FORMAT : FormatVersion.LAST_CONNECTIONS;
         }
 
         @Override
@@ -569,10 +552,9 @@ public sealed interface Command {
 
         @Override
         public int formatMin() {
-            if (subscriptions.stream().anyMatch(each -> each.scope() != null)) {
-                return FormatVersion.READ_SCOPES;
-            }
-            return withCursors ? FormatVersion.RETAINED_CURSORS : ANY_FORMAT;
+            return subscriptions.stream().anyMatch(each -> each.scope() != null)
+                    ? FormatVersion.READ_SCOPES
+                    : ANY_FORMAT;
         }
 
         @Override
@@ -683,11 +665,6 @@ public sealed interface Command {
         @Override
         public int tag() {
             return omitted.isEmpty() ? type().tag() : CommandType.APPEND_WITH_OMISSIONS_TAG;
-        }
-
-        @Override
-        public int formatMin() {
-            return omitted.isEmpty() ? ANY_FORMAT : FormatVersion.FAIR_QUEUES;
         }
 
         @Override
@@ -878,11 +855,6 @@ public sealed interface Command {
         }
 
         @Override
-        public int formatMin() {
-            return cursors.isEmpty() ? ANY_FORMAT : FormatVersion.RETAINED_CURSORS;
-        }
-
-        @Override
         public List<byte[]> addLargePayloads(List<byte[]> found) {
             List<byte[]> all = found;
             for (Item item : items) {
@@ -921,11 +893,6 @@ public sealed interface Command {
         @Override
         public CommandType type() {
             return CommandType.FINISH_RETAINED;
-        }
-
-        @Override
-        public int formatMin() {
-            return FormatVersion.RETAINED_CURSORS;
         }
 
         @Override
@@ -995,11 +962,6 @@ public sealed interface Command {
         }
 
         @Override
-        public int formatMin() {
-            return FormatVersion.WITHHELD_MESSAGES;
-        }
-
-        @Override
         public long sizeBytes() {
             return BYTES + (long) Long.BYTES * denied.length;
         }
@@ -1064,10 +1026,7 @@ public sealed interface Command {
 
         @Override
         public int formatMin() {
-            if (denied) {
-                return FormatVersion.DENIED_LETTERS;
-            }
-            return invalid ? FormatVersion.DEAD_LETTERS : Command.super.formatMin();
+            return denied ? FormatVersion.DENIED_LETTERS : ANY_FORMAT;
         }
 
         public ReceiveQos2 {
@@ -1369,11 +1328,6 @@ public sealed interface Command {
         @Override
         public CommandType type() {
             return CommandType.BIND_SESSION;
-        }
-
-        @Override
-        public int formatMin() {
-            return FormatVersion.OWNERS;
         }
 
         @Override

@@ -25,7 +25,7 @@ public sealed interface DeclarationCommand extends Command.SharedBase {
      *
      * @param spreadAfter see {@link GroupCommand.Attach#spreadAfter}
      * @param deletesHistory whether a declaration without a history deletes the existing one. A sender also omits
-     *     the history if its file is outdated, or it has not yet learnt of {@link FormatVersion#GROUP_HISTORY}
+     *     the history if its file is outdated
      */
     record Declare(String filter, GroupDeclaration declaration, int spreadAfter, boolean deletesHistory)
             implements DeclarationCommand {
@@ -42,11 +42,6 @@ public sealed interface DeclarationCommand extends Command.SharedBase {
         @Override
         public CommandType type() {
             return CommandType.DECLARE_GROUP;
-        }
-
-        @Override
-        public int formatMin() {
-            return declaration.history() == null && !deletesHistory ? ANY_FORMAT : FormatVersion.GROUP_HISTORY;
         }
 
         @Override
@@ -100,11 +95,6 @@ public sealed interface DeclarationCommand extends Command.SharedBase {
         }
 
         @Override
-        public int formatMin() {
-            return FormatVersion.GROUP_HISTORY;
-        }
-
-        @Override
         public void write(ByteWriter out) {
             rewind.write(out.string(filter));
         }
@@ -130,11 +120,6 @@ public sealed interface DeclarationCommand extends Command.SharedBase {
         @Override
         public CommandType type() {
             return CommandType.COUNT_HISTORY;
-        }
-
-        @Override
-        public int formatMin() {
-            return FormatVersion.GROUP_HISTORY;
         }
 
         @Override
@@ -252,7 +237,7 @@ public sealed interface DeclarationCommand extends Command.SharedBase {
 
         @Override
         public int formatMin() {
-            return DeniedQueue.userOf(queue) == null ? FormatVersion.DEAD_LETTERS : FormatVersion.DENIED_LETTERS;
+            return DeniedQueue.userOf(queue) == null ? ANY_FORMAT : FormatVersion.DENIED_LETTERS;
         }
 
         @Override

@@ -2,7 +2,6 @@ package io.covey.bucket.command;
 
 import io.covey.bucket.model.DelayedKey;
 import io.covey.bucket.model.DelayedMessage;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import java.util.List;
@@ -30,11 +29,6 @@ public sealed interface DelayedCommand extends Command.DelayedBase {
         @Override
         public CommandType type() {
             return CommandType.STORE_DELAYED;
-        }
-
-        @Override
-        public int formatMin() {
-            return delayed.subject().isEmpty() ? ANY_FORMAT : FormatVersion.DELAYED_SUBJECTS;
         }
 
         @Override

@@ -1,6 +1,5 @@
 package io.covey.bucket.command;
 
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.event.ClientDetails;
 import io.covey.bucket.model.event.ClientEvent;
 import io.covey.bucket.model.event.DeliveryOutcome;
@@ -58,7 +57,7 @@ public sealed interface EventCommand extends Command.EventBase {
         }
     }
 
-    /** Records a connection that was opened before the cluster had {@link FormatVersion#LAST_CONNECTIONS}. */
+    /** Records a connection that was opened before the cluster had format version 15. Only Covey 0.6 sends it. */
     record RecordConnection(String clientId, long epoch, ConnectionStart start) implements EventCommand {
         @Override
         public long sizeBytes() {
@@ -68,11 +67,6 @@ public sealed interface EventCommand extends Command.EventBase {
         @Override
         public CommandType type() {
             return CommandType.RECORD_CONNECTION;
-        }
-
-        @Override
-        public int formatMin() {
-            return FormatVersion.LAST_CONNECTIONS;
         }
 
         @Override

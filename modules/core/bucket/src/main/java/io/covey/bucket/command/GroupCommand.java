@@ -2,7 +2,6 @@ package io.covey.bucket.command;
 
 import io.covey.bucket.loan.LoanGrant;
 import io.covey.bucket.loan.LoanReport;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupClaim;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.tenant.DeferralFence;
@@ -171,11 +170,6 @@ public sealed interface GroupCommand extends Command.SharedBase {
         }
 
         @Override
-        public int formatMin() {
-            return FormatVersion.OWNERS;
-        }
-
-        @Override
         public void write(ByteWriter out) {
             claim.write(out.string(filter).string(clientId).varLong(incarnation));
         }
@@ -193,11 +187,6 @@ public sealed interface GroupCommand extends Command.SharedBase {
         @Override
         public CommandType type() {
             return CommandType.FORGET_EPOCH;
-        }
-
-        @Override
-        public int formatMin() {
-            return FormatVersion.LOST_MEMBERS;
         }
 
         @Override

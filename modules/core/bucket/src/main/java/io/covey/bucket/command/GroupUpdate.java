@@ -77,7 +77,7 @@ public sealed interface GroupUpdate {
     /**
      * Deletes a part.
      *
-     * @param keepsMessages whether its messages first become dead letters, which requires {@code FormatVersion.DEAD_LETTERS}
+     * @param keepsMessages whether its messages first become dead letters
      */
     record Delete(QueueName part, boolean keepsMessages) implements GroupUpdate {
         public Delete(QueueName part) {

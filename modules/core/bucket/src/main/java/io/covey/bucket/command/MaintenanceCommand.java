@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
     /**
-     * Evicts messages of offline sessions ({@code Format14Eviction}). Only the logs and nodes of format 14 and earlier have
+     * Evicts messages of offline sessions ({@code Format14Eviction}). Only the logs of format 14 and earlier have
      * this command. Returns {@link Result.MessagesDropped}.
      */
     record EvictMessages(long bytes) implements MaintenanceCommand {
@@ -296,7 +296,7 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         }
     }
 
-    /** Reads the sequences that a session's QoS 2 flows use. Requires {@link FormatVersion#ADOPTED_FLOWS}. */
+    /** Reads the sequences that a session's QoS 2 flows use. */
     record ReadFlows(String clientId) implements MaintenanceCommand {
         @Override
         public CommandType type() {
@@ -326,11 +326,6 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         @Override
         public CommandType type() {
             return CommandType.CONTINUE_FLOWS;
-        }
-
-        @Override
-        public int formatMin() {
-            return FormatVersion.ADOPTED_FLOWS;
         }
 
         @Override
@@ -364,11 +359,6 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         @Override
         public CommandType type() {
             return CommandType.IMPORT_ITEM;
-        }
-
-        @Override
-        public int formatMin() {
-            return dryRun ? ANY_FORMAT : FormatVersion.IMPORTS;
         }
 
         @Override
@@ -499,11 +489,6 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         }
 
         @Override
-        public int formatMin() {
-            return FormatVersion.RECALLS;
-        }
-
-        @Override
         public void write(ByteWriter out) {
             sessions.write(messages.write(out.i64(id)));
             out.bool(delayed).bool(dryRun);
@@ -566,11 +551,6 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         }
 
         @Override
-        public int formatMin() {
-            return FormatVersion.BOUNDED_PURGES;
-        }
-
-        @Override
         public void write(ByteWriter out) {
             out.string(clientId).varLong(max).i64(untilMillis);
         }
@@ -592,11 +572,6 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         }
 
         @Override
-        public int formatMin() {
-            return FormatVersion.BOUNDED_PURGES;
-        }
-
-        @Override
         public void write(ByteWriter out) {
             out.string(clientId).varLong(offlineMillisMin).varLong(messagesMax).i64(untilMillis);
         }
@@ -608,7 +583,7 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
 
     /**
      * Like {@link ReadQueue}, for the messages after a sequence number, up to the first one that is on disk. The result
-     * counts only the messages after that number. Requires {@link FormatVersion#BOUNDED_PURGES}.
+     * counts only the messages after that number.
      */
     record ReadQueueAfter(String clientId, long sequence, int max) implements MaintenanceCommand {
         @Override
@@ -631,10 +606,7 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         }
     }
 
-    /**
-     * Reads a delayed message. Returns {@link Result.QueueContents} with at most one entry. Requires
-     * {@link FormatVersion#BOUNDED_PURGES}.
-     */
+    /** Reads a delayed message. Returns {@link Result.QueueContents} with at most one entry. */
     record ReadDelayed(DelayedKey key) implements MaintenanceCommand {
         @Override
         public CommandType type() {
@@ -915,7 +887,7 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
 
     /**
      * Counts the messages that a tenant's deletion would drop from the histories of groups. Returns {@link
-     * Result.MessagesDropped}. Requires {@link FormatVersion#GROUP_HISTORY}.
+     * Result.MessagesDropped}.
      */
     record CountTenantHistory(String tenant) implements MaintenanceCommand {
         @Override
@@ -1005,11 +977,13 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
     }
 
     /**
-     * Examines up to {@code max} of the oldest dead letters: deletes those on a tenant's topics, and moves the others to
-     * the end of the queue. The work per command is bounded. Returns {@link Result.TenantLettersPurged},
+     * Deletes the dead letters on a tenant's topics, or only counts them if {@code max} is 0. Up to format version 14, it
+     * examines the oldest {@code max}, and moves the others to the end. The work per command is bounded. Returns
+     * {@link Result.TenantLettersPurged},
      * {@link Result.QueueOnDisk}, or {@link Result.Fenced} during a replay.
      *
-     * @param restamps whether a moved letter becomes a {@code RequeuedLetter}, which only the readers of sinks decode
+     * @param restamps up to format version 14, whether a moved letter becomes a {@code RequeuedLetter}, which only
+     *     the readers of sinks decode
      */
     record PurgeTenantLetters(String queue, String tenant, long max, boolean restamps) implements MaintenanceCommand {
         @Override

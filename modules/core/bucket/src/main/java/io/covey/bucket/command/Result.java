@@ -651,7 +651,7 @@ public sealed interface Result {
      * @param version that of the latest {@link RetainedStored} that the pages reflect, or 0 if it is unknown
      */
     record RetainedPages(List<RetainedPage> pages, long version) implements MaintenanceResult {
-        /** Creates the result of a bucket before {@code FormatVersion.RETAINED_VERSIONS}. */
+        /** Creates a result without a version. */
         public RetainedPages(List<RetainedPage> pages) {
             this(pages, 0);
         }
@@ -1187,7 +1187,7 @@ public sealed interface Result {
      *
      * @param receivedUnreleased how many incoming QoS 2 messages wait for PUBREL
      * @param prepared whether the session was created in advance and has never had a connection
-     * @param user the only user who may open the session; null if any may, and before {@code FormatVersion.OWNERS}
+     * @param user the only user who may open the session; null if any may
      */
     record SessionDescription(
             String clientId,

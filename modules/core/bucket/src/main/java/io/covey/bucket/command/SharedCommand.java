@@ -1,6 +1,5 @@
 package io.covey.bucket.command;
 
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupClaim;
 import io.covey.bucket.model.SharedPolicy;
 import io.covey.protocol.ByteReader;
@@ -34,7 +33,7 @@ public sealed interface SharedCommand extends Command.SharedBase {
      * @param completed how many of the group's messages the session has completed ({@link Result.ShareProgress}), or -1
      *     if unknown
      * @param packetBytesMax the client's Maximum Packet Size, or {@link #ANY_SIZE}
-     * @param claim null before {@link FormatVersion#OWNERS}
+     * @param claim null in a log from before format version 15
      */
     record Join(
             String filter,
@@ -126,11 +125,6 @@ public sealed interface SharedCommand extends Command.SharedBase {
         @Override
         public CommandType type() {
             return CommandType.JOIN;
-        }
-
-        @Override
-        public int formatMin() {
-            return claim == null ? ANY_FORMAT : FormatVersion.OWNERS;
         }
 
         @Override

@@ -1,6 +1,5 @@
 package io.covey.bucket.command;
 
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueName;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -72,11 +71,6 @@ public sealed interface SpaceCommand extends Command.SpaceBase {
         @Override
         public CommandType type() {
             return CommandType.EVICT_QUEUES;
-        }
-
-        @Override
-        public int formatMin() {
-            return FormatVersion.FAIR_QUEUES;
         }
 
         @Override

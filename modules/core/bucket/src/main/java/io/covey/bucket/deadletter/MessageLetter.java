@@ -11,8 +11,7 @@ import io.covey.protocol.topic.SparkplugMetrics;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A dead letter that holds an MQTT message, with what rules need to know of its publisher. Requires {@code
- * FormatVersion.DEAD_LETTERS}.
+ * A dead letter that holds an MQTT message, with what rules need to know of its publisher.
  *
  * @param clientId the publisher, or the empty string if it is unknown
  * @param subject the publisher's {@code Credential.subject} if a replay must authorize the message, which requires
@@ -63,7 +62,7 @@ public record MessageLetter(
 
     /**
      * Returns the queue entry, whose time the bucket sets. It has the message's topic, so it counts for the tenant. RETAIN
-     * distinguishes it from the plain messages that bridges store at format version 14.
+     * distinguishes it from the plain messages that bridges have stored up to format version 14.
      */
     public Message encode(QoS qos, long expiresAtMillis) {
         ByteWriter out = new ByteWriter(message.sizeBytes() + reason.length())

@@ -3,7 +3,6 @@ package io.covey.bucket.deduplication;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.memory.MemoryAccount;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.numbering.Derivation;
 import io.covey.bucket.numbering.Issuer;
@@ -291,7 +290,7 @@ public final class DeduplicationTable {
     }
 
     /**
-     * Removes idle records that have timed out. Before {@link FormatVersion#KEPT_IDS}, also evicts records of unfinished
+     * Removes idle records that have timed out. Before {@link ReplayedFormat#KEPT_IDS}, also evicts records of unfinished
      * publishes if they exceed their quota.
      *
      * @param recordsMax the maximum number of records of each kind to remove
@@ -337,7 +336,7 @@ public final class DeduplicationTable {
     }
 
     private boolean keepsIds() {
-        return memoryAccount.hasFormat(FormatVersion.KEPT_IDS);
+        return memoryAccount.hasFormat(ReplayedFormat.KEPT_IDS);
     }
 
     private long quotaBytes() {

@@ -4,9 +4,9 @@ import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.memory.MemoryAccount;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.numbering.TimeScale;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
@@ -100,7 +100,7 @@ public final class MessageIds {
     }
 
     /**
-     * Returns whether another id fits. Before {@link FormatVersion#KEPT_IDS}, a full table evicts the oldest id that has no
+     * Returns whether another id fits. Before {@link ReplayedFormat#KEPT_IDS}, a full table evicts the oldest id that has no
      * attempt in flight.
      */
     private boolean makeSpace(long nowMillis) {
@@ -108,7 +108,7 @@ public final class MessageIds {
         if (unfinished.size() + complete.size() < Math.max(IDS_MIN, Math.min(IDS_MAX, affordable))) {
             return true;
         }
-        if (memoryAccount.hasFormat(FormatVersion.KEPT_IDS)) {
+        if (memoryAccount.hasFormat(ReplayedFormat.KEPT_IDS)) {
             boolean fits = unfinished.size() + complete.size() < affordable
                     && memoryAccount.checkPreparedSessionQuota(ID_BYTES) == null;
             if (!fits) {

@@ -5,7 +5,6 @@ import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.OutcomeRecorder;
 import io.covey.bucket.model.DropReport;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.Partitions;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.event.ClientEvent;
@@ -61,7 +60,7 @@ public final class EventLog {
     void add(ClientEvent event, boolean isDrop) {
         long bucketBytesMax = memoryAccount.limits().bucketBytesMax();
         long bytesMax = isDrop ? Math.min(DROP_BYTES_MAX, bucketBytesMax / DROP_SHARE) : bucketBytesMax;
-        boolean fits = isDrop || !memoryAccount.hasFormat(FormatVersion.ACCEPTED_MESSAGES)
+        boolean fits = isDrop || !memoryAccount.hasFormat(ReplayedFormat.ACCEPTED_MESSAGES)
                 ? bytes < bytesMax
                 : hasSpaceFor(event);
         if (fits) {

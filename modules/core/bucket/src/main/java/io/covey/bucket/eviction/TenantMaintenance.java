@@ -14,7 +14,6 @@ import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.memory.TenantLedger;
 import io.covey.bucket.model.DropReport;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.SessionKind;
@@ -227,7 +226,7 @@ public final class TenantMaintenance {
         if (session.owner() != null || session.isMoving()) {
             return EmptyResults.FENCED;
         }
-        if (memoryAccount.hasFormat(FormatVersion.ORDERED_PURGES)) {
+        if (memoryAccount.hasFormat(ReplayedFormat.ORDERED_PURGES)) {
             int deleted = purge.max() == 0 ? 0 : purgeInPlace(durable.queue(), purge.tenant(), nowMillis);
             sessions.reschedule(session);
             return new Result.TenantLettersPurged(deleted, deleted, lettersLeft(purge));

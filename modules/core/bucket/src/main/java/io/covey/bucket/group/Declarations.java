@@ -9,7 +9,6 @@ import io.covey.bucket.deduplication.DeduplicationTable;
 import io.covey.bucket.history.GroupHistory;
 import io.covey.bucket.loan.GroupDeadLetter;
 import io.covey.bucket.loan.LoanTag;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupClaim;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.GroupSize;
@@ -51,7 +50,7 @@ public final class Declarations {
                 return new Result.QuotaExceeded(quotaReason);
             }
             group = groups.create(filter);
-            if (group.owners().isEmpty() && groups.context.memory().hasFormat(FormatVersion.OWNERS)) {
+            if (group.owners().isEmpty() && groups.context.memory().hasFormat(ReplayedFormat.OWNERS)) {
                 group.setOwners(
                         GroupClaim.OPERATOR); // or any reader could take the backlog before the first worker starts
             }

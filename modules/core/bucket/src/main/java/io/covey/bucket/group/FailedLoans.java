@@ -8,7 +8,6 @@ import io.covey.bucket.loan.LoanReport;
 import io.covey.bucket.loan.LoanTag;
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.DropReport;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration.Retries;
 import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.bucket.queue.QueuedMessage;
@@ -99,7 +98,7 @@ final class FailedLoans {
     }
 
     private boolean keepsInterrupted() {
-        return context.memory().hasFormat(FormatVersion.INTERRUPTED_JOBS);
+        return context.memory().hasFormat(ReplayedFormat.INTERRUPTED_JOBS);
     }
 
     private void keepInterrupted(LoanHolder holder, Loan loan) {

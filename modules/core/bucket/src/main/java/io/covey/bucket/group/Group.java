@@ -5,7 +5,6 @@ import io.covey.bucket.loan.LoanReport;
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.DeliveryWait;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupClaim;
 import io.covey.bucket.model.GroupLayout;
 import io.covey.bucket.model.GroupSize;
@@ -100,7 +99,7 @@ final class Group implements GroupHome {
 
     /**
      * Returns whether a session may join: it is a member already, has a grant, or shares a principal with the owner. A group
-     * from before {@link FormatVersion#OWNERS} has no owner until such a session joins.
+     * from before {@link ReplayedFormat#OWNERS} has no owner until such a session joins.
      */
     boolean admits(String clientId, long incarnation, GroupClaim claim) {
         Membership member = members.get(clientId);
@@ -233,7 +232,7 @@ final class Group implements GroupHome {
         if (member.qos() == QoS.AT_MOST_ONCE
                 && membersAboveQos0 > 0
                 && size().messages() > 0
-                && context.memory().hasFormat(FormatVersion.WITHHELD_BACKLOGS)) {
+                && context.memory().hasFormat(ReplayedFormat.WITHHELD_BACKLOGS)) {
             holder.closedAtMillis = context.memory().delivery().nowMillis();
             setWithheld(holder, true);
         }
@@ -283,9 +282,7 @@ final class Group implements GroupHome {
         if (spread != null) {
             spread.write(out);
         }
-        if (snapshot.format() >= FormatVersion.OWNERS) {
-            ListCodec.write(owners, ByteWriter::string, out);
-        }
+        ListCodec.write(owners, ByteWriter::string, out);
     }
 
     static Group read(QueueDecoder snapshot, GroupContext context) {
@@ -296,7 +293,7 @@ final class Group implements GroupHome {
         ListCodec.read(in, Membership::read).forEach(group::put);
         group.queue.read(snapshot);
         group.spread = in.bool() ? GroupSpread.read(in, group.queue, context) : null;
-        if (snapshot.format() >= FormatVersion.OWNERS) {
+        if (snapshot.format() >= ReplayedFormat.OWNERS) {
             group.setOwners(ListCodec.read(in, ByteReader::string));
         }
         return group;

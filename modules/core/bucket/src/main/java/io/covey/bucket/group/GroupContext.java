@@ -5,10 +5,10 @@ import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.history.Histories;
 import io.covey.bucket.loan.GroupDeadLetter;
 import io.covey.bucket.memory.MemoryAccount;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.outbox.Outbox;
 import io.covey.bucket.queue.SpillIndex;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.Message;
 import java.util.ArrayDeque;
 import java.util.Map;
@@ -42,7 +42,7 @@ record GroupContext(
 
     /** Returns whether the backlog of a group without members becomes dead letters. */
     boolean keepsBacklogs() {
-        return memory.hasFormat(FormatVersion.DEAD_LETTERS);
+        return memory.hasFormat(ReplayedFormat.DEAD_LETTERS);
     }
 
     /** Sends a message of a group without members to its dead letters, and returns the outbox number. */

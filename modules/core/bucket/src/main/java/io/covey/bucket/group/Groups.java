@@ -23,6 +23,7 @@ import io.covey.bucket.model.SharedPolicy;
 import io.covey.bucket.outbox.Outbox;
 import io.covey.bucket.owner.EndedGroups;
 import io.covey.bucket.queue.SpillIndex;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.session.RouteCounts;
 import io.covey.protocol.Message;
 import io.covey.routing.ShardAddress;
@@ -211,7 +212,7 @@ public final class Groups {
             group.put(new Membership(
                     join.clientId(), join.incarnation(), join.epoch(), join.shard(), join.durable(), join.qos()));
             updateRoute(group);
-        } else if (context.memory().hasFormat(FormatVersion.LOST_MEMBERS)) {
+        } else if (context.memory().hasFormat(ReplayedFormat.LOST_MEMBERS)) {
             return new Result.Superseded(present.epoch());
         }
         return isDeletingParts(group) ? EmptyResults.FENCED : EmptyResults.DONE;

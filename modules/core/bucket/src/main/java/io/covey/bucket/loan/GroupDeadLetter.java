@@ -30,9 +30,7 @@ public record GroupDeadLetter(int tag, Cause cause, String member, Message messa
         REJECTED("the member rejected it with a reason code"),
         NODE_LOST("the member's node failed, and the QoS forbids another delivery"),
         STOPPED("the member disconnected cleanly before it acknowledged the message"),
-        /** Requires {@code FormatVersion.DEAD_LETTERS}. */
         ABANDONED("the last member left the group"),
-        /** Requires {@code FormatVersion.INTERRUPTED_JOBS}. */
         INTERRUPTED("the delivery was interrupted; the member may have the message, so a replay can duplicate it");
 
         private final String description;

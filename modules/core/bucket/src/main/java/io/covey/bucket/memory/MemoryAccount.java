@@ -159,12 +159,12 @@ public final class MemoryAccount {
 
     /** Sets whether the current command stores a message that was accepted earlier, such as a will. */
     public void setAccepted(boolean now) {
-        accepted = now && hasFormat(FormatVersion.ACCEPTED_MESSAGES);
+        accepted = now && hasFormat(ReplayedFormat.ACCEPTED_MESSAGES);
     }
 
     /** Sets whether the current command queues a client event, which is stored whatever the memory use. */
     public void setAppendsEvent(boolean now) {
-        appendsEvent = now && hasFormat(FormatVersion.ACCEPTED_MESSAGES);
+        appendsEvent = now && hasFormat(ReplayedFormat.ACCEPTED_MESSAGES);
     }
 
     /**

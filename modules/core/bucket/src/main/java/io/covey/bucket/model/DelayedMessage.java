@@ -10,7 +10,7 @@ import io.covey.protocol.Message;
  * @param identity the result of {@link io.covey.protocol.Identity#encode}
  * @param message has the target topic
  * @param subject the authenticator's description of the client; empty if no ACL applies to it, and before
- *     {@link FormatVersion#DELAYED_SUBJECTS}
+ *     format version 15
  */
 public record DelayedMessage(String clientId, String identity, String peerAddress, Message message, String subject) {
     private static final int OWN_BYTES = 192;

@@ -85,7 +85,7 @@ public record DropReport(String receiver, Cause cause, long limit, String topic,
         EVENTS_FULL(DropReason.OUTBOX_FULL),
         /** A client event did not reach the receivers in a bucket, because a quota rejected it there. */
         EVENT_REJECTED(null),
-        /** A quota rejected a due delayed message until its retry timeout. The receiver is its publisher. */
+        /** A quota rejected a due delayed message until its retries ended. The receiver is its publisher. */
         DELAYED_REJECTED(DropReason.DELAYED_REJECTED),
         /** The message was evicted because its tenant was above its quota of queued bytes. */
         TENANT_QUOTA(DropReason.ABSENT_SESSION),

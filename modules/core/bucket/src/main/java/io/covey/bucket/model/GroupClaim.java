@@ -6,7 +6,7 @@ import io.covey.protocol.ListCodec;
 import java.util.List;
 
 /**
- * Why a client may join a Shared Subscription group. Requires {@link FormatVersion#OWNERS}.
+ * Why a client may join a Shared Subscription group.
  *
  * @param principals the client's user and roles. Those of the first member own the group
  * @param granted whether the client may join regardless of the owner, because of a rule or because no ACL applies

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param limits apply to the sum of the group's queues
  * @param overflow the policy for a full group, or null for the bucket's
  * @param retries null if a message is redelivered only after a disconnect, and any number of times
- * @param history null if the group keeps none. Requires {@link FormatVersion#GROUP_HISTORY}
+ * @param history null if the group keeps none
  */
 public record GroupDeclaration(
         String name,

@@ -9,7 +9,6 @@ import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.deduplication.DeduplicationTable;
 import io.covey.bucket.memory.MemoryAccount;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.model.event.DeliveryOutcome;
@@ -18,6 +17,7 @@ import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.queue.MovedEntries;
 import io.covey.bucket.queue.QueuedMessage;
 import io.covey.bucket.queue.SpillIndex;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionState;
 import io.covey.bucket.session.SessionTable;
@@ -67,7 +67,7 @@ public final class QueueMoves {
         }
         MovedEntries taken = new MovedEntries(source.queue(), start.max());
         List<Long> inFlight = start.withInFlight()
-                ? taken.copyInFlight(memoryAccount.hasFormat(FormatVersion.ADOPTED_FLOWS))
+                ? taken.copyInFlight(memoryAccount.hasFormat(ReplayedFormat.ADOPTED_FLOWS))
                 : List.of();
         taken.takeWaiting();
         List<SpilledEntry> entries = taken.entries();

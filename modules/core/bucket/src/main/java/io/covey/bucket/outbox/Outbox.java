@@ -6,7 +6,6 @@ import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.DropReport;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.Will;
 import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.ByteReader;
@@ -119,7 +118,7 @@ public final class Outbox {
         boolean first = !wills.containsKey(clientId);
         if (!memoryAccount.hasFormat(ReplayedFormat.WILL_BACKLOGS)) {
             add(effect);
-        } else if (admitsWill(clientId) || memoryAccount.hasFormat(FormatVersion.ACCEPTED_MESSAGES)) {
+        } else if (admitsWill(clientId) || memoryAccount.hasFormat(ReplayedFormat.ACCEPTED_MESSAGES)) {
             long number = addBounded(effect);
             if (first && createdBytes > CREATED_BYTES_MAX) {
                 unlistedWills.add(number);

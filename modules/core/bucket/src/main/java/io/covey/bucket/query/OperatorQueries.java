@@ -5,13 +5,13 @@ import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.DropReport;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.bucket.numbering.MessageFingerprint;
 import io.covey.bucket.queue.Backlog;
 import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.queue.QueuedMessage;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionState;
 import io.covey.bucket.session.SessionTable;
@@ -103,7 +103,7 @@ public final class OperatorQueries {
 
     /** Returns whether a move has taken messages that a purge would miss. They return if the target rejects them. */
     private boolean hasStepInFlight(DurableState durable) {
-        if (!memoryAccount.hasFormat(FormatVersion.FENCED_PURGES)) {
+        if (!memoryAccount.hasFormat(ReplayedFormat.FENCED_PURGES)) {
             return false;
         }
         DurableState store = sessions.withheld().storeOf(durable);

@@ -13,7 +13,6 @@ import io.covey.bucket.eviction.SessionMaintenance;
 import io.covey.bucket.group.Groups;
 import io.covey.bucket.model.DelayedKey;
 import io.covey.bucket.model.DelayedMessage;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.outbox.Outbox;
 import io.covey.bucket.queue.DeliveryQueue;
@@ -362,9 +361,7 @@ public final class SlicedSearch {
                 (durable == null ? 0 : durable.queue().messages()) + (store == null ? 0 : store.messages()),
                 (durable == null ? 0 : durable.queue().bytes()) + (store == null ? 0 : store.bytes()),
                 durable == null ? 0 : durable.queue().droppedByLimit(),
-                session.isPrepared() && sessions.hasFormat(FormatVersion.LAST_CONNECTIONS)
-                        ? Result.SessionSummary.Trait.PREPARED
-                        : Result.SessionSummary.Trait.NONE,
+                session.isPrepared() ? Result.SessionSummary.Trait.PREPARED : Result.SessionSummary.Trait.NONE,
                 sessions.lastConnections().of(session));
     }
 

@@ -5,9 +5,9 @@ import io.covey.bucket.memory.QueueObserver;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.DropReport;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import java.util.ArrayList;
@@ -147,7 +147,7 @@ public final class QueueDrops {
     public boolean exceedsLimits(BucketLimits limits) {
         if (queue.backlog().holdsReceipts()
                 || (limits.queueOverflow() == QueueOverflow.REFUSE
-                        && memoryAccount.hasFormat(FormatVersion.ACCEPTED_MESSAGES))) {
+                        && memoryAccount.hasFormat(ReplayedFormat.ACCEPTED_MESSAGES))) {
             return false; // such a queue may exceed even its own limits
         }
         if (queue.messages() <= queue.ownLimits().messagesMax(limits)

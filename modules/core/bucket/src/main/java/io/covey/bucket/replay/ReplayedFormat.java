@@ -104,5 +104,38 @@ public final class ReplayedFormat {
     /** A full queue takes delivery receipts, and slows down the publishers of tracked messages instead. */
     public static final int RECEIPT_READERS = 14;
 
+    /** Groups have an owner. A session can pass to another name of its owner, be rebound, or be replaced if empty. */
+    public static final int OWNERS = 15;
+
+    /** A queue rejects a purge while a step of a move is in flight. */
+    public static final int FENCED_PURGES = 15;
+
+    /** A session that moves into a tenant keeps the Packet Identifiers of its unfinished QoS 2 flows. */
+    public static final int ADOPTED_FLOWS = 15;
+
+    /** The optional sections of a snapshot have small tags and an end tag. */
+    public static final int TAGGED_SECTIONS = 15;
+
+    /** What nobody could send again exceeds the limits that reject publishes, and CONNECT gets the back-pressure. */
+    public static final int ACCEPTED_MESSAGES = 15;
+
+    /** Deduplication ids are kept until their flows are complete, and a full table rejects new ones. */
+    public static final int KEPT_IDS = 15;
+
+    /** A dead letter can hold any MQTT message with its reason, and has a deduplication id. Groups keep their backlogs as such. */
+    public static final int DEAD_LETTERS = 15;
+
+    /** Every group keeps a message as a dead letter if its member may have it, and no other member may get it. */
+    public static final int INTERRUPTED_JOBS = 15;
+
+    /** A member that subscribes at QoS 0 leaves the backlog of its group to the others. */
+    public static final int WITHHELD_BACKLOGS = 15;
+
+    /** A group reports that it has a later connection of a joining client, and can forget that connection's epoch. */
+    public static final int LOST_MEMBERS = 15;
+
+    /** A purge of one tenant's dead letters leaves the others in place, instead of moving them to the end. */
+    public static final int ORDERED_PURGES = 15;
+
     private ReplayedFormat() {}
 }

@@ -13,7 +13,6 @@ import io.covey.bucket.memory.TenantLedger;
 import io.covey.bucket.model.AdminRecords;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.DropReason;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.MemoryShare;
 import io.covey.bucket.model.Partitions;
 import io.covey.bucket.model.QuotaReason;
@@ -208,7 +207,7 @@ public final class RetainedStore {
             return needsMemory ? memoryAccount.checkPreparedSessionQuota(0) : null;
         }
         if (DeduplicationId.issuerOf(retain.origin()) == Issuer.OUTBOX
-                && memoryAccount.hasFormat(FormatVersion.ACCEPTED_MESSAGES)) {
+                && memoryAccount.hasFormat(ReplayedFormat.ACCEPTED_MESSAGES)) {
             return quotaOfAccepted(newTopic, added); // a will or a delayed message [MQTT-3.1.2-15]
         }
         BucketLimits limits = memoryAccount.limits();
@@ -258,7 +257,7 @@ public final class RetainedStore {
     public @Nullable QuotaReason checkDelayed(Message message) {
         if (!message.retain()
                 || message.payload().length == 0
-                || !memoryAccount.hasFormat(FormatVersion.ACCEPTED_MESSAGES)) {
+                || !memoryAccount.hasFormat(ReplayedFormat.ACCEPTED_MESSAGES)) {
             return null;
         }
         BucketLimits limits = memoryAccount.limits();
@@ -286,7 +285,7 @@ public final class RetainedStore {
             }
             pages.add(page(read, nowMillis, budget));
         }
-        return new Result.RetainedPages(pages, memoryAccount.hasFormat(FormatVersion.RETAINED_VERSIONS) ? version : 0);
+        return new Result.RetainedPages(pages, version);
     }
 
     /** The part of the page budget that one command has used so far. */

@@ -306,8 +306,8 @@ public final class SessionCommands {
         if (session == null) {
             return new Result.SessionDescribed(null);
         }
-        // The previous release cannot decode a user, and a sink's queue has its token there.
-        String user = memoryAccount.hasFormat(FormatVersion.OWNERS) && !session.isSinkQueue() ? session.user() : null;
+        // A replayed batch must cache the result that it had, and a sink's queue has its token there.
+        String user = memoryAccount.hasFormat(ReplayedFormat.OWNERS) && !session.isSinkQueue() ? session.user() : null;
         DurableState durable = session.durable();
         if (durable == null) {
             return new Result.SessionDescribed(new Result.SessionDescription(

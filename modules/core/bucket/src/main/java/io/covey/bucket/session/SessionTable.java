@@ -176,7 +176,7 @@ public final class SessionTable {
         String clientId = open.clientId();
         SessionState present = sessions.wake(clientId);
         boolean replaces = present != null && present.belongsToOther(open, nowMillis);
-        if (present != null && replaces && !(present.isVacant() && memoryAccount.hasFormat(FormatVersion.OWNERS))) {
+        if (present != null && replaces && !(present.isVacant() && memoryAccount.hasFormat(ReplayedFormat.OWNERS))) {
             return new Result.BoundToOtherUser(); // before the takeover, which would disconnect the rightful user
         }
         if (present == null && SessionState.isOther(reservedIds.ownerOf(clientId), open)) { // [ownership]
@@ -329,7 +329,7 @@ public final class SessionTable {
     /** Returns a rejection if the connection would cause something that cannot be dropped and has no space (ADR 0049). */
     private @Nullable Result checkPending(Command.OpenSession open, @Nullable SessionState present) {
         QuotaReason quotaReason =
-                memoryAccount.hasFormat(FormatVersion.ACCEPTED_MESSAGES) ? exceededByPending(open, present) : null;
+                memoryAccount.hasFormat(ReplayedFormat.ACCEPTED_MESSAGES) ? exceededByPending(open, present) : null;
         if (quotaReason == null) {
             return null;
         }

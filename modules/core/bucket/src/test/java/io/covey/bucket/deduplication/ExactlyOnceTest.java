@@ -10,8 +10,8 @@ import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.BucketLimits;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import java.util.List;
@@ -228,7 +228,7 @@ class ExactlyOnceTest {
     @Test
     void atFormat14AFullTableEvictsTheLeastRecentlyUsedRecords() {
         TestBucket small = new TestBucket(new BucketLimits(100, 1 << 20, 64 << 10, 2));
-        small.format = FormatVersion.OLDEST;
+        small.format = ReplayedFormat.KEPT_IDS - 1;
         long epoch = small.connect("c").epoch();
         small.subscribe("c", epoch, "a", QoS.EXACTLY_ONCE);
         for (int i = 0; i < 40; i++) {

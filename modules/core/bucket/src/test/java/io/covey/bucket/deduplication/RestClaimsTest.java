@@ -11,7 +11,7 @@ import io.covey.bucket.command.EventCommand.LockResponses.Action;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.BucketLimits;
-import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.ByteReader;
 import java.util.HexFormat;
 import java.util.UUID;
@@ -69,9 +69,8 @@ class RestClaimsTest {
 
     @Test
     void atFormat14AFullTableEvictsOnlyIdsWithoutAnAttemptInFlight() {
-        bucket.format = FormatVersion.OLDEST;
+        bucket.format = ReplayedFormat.KEPT_IDS - 1;
         fill(MessageIds.IDS_MAX, key -> claim(key, false));
-        bucket.restart();
         assertThat(bucket.answer(claim(-1, false))).isInstanceOf(Result.QuotaExceeded.class);
         Result.MessageIdClaimed oldest = bucket.run(claim(0, false));
         assertThat(oldest.repeated()).isTrue();
@@ -84,6 +83,7 @@ class RestClaimsTest {
         bucket.advanceSeconds(MessageIds.ATTEMPT_MILLIS_MAX / 1_000);
         assertThat(bucket.<Result.MessageIdClaimed>run(claim(-2, false)).floor())
                 .isEqualTo(next.floor() + 1);
+        bucket.restart();
         checkAllExpire();
     }
 

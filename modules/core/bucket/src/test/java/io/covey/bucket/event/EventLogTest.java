@@ -12,11 +12,11 @@ import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.DropReport;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.event.ClientDetails;
 import io.covey.bucket.model.event.ClientEvent;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.EventKind;
@@ -218,7 +218,7 @@ class EventLogTest {
     @Test
     void aFullLogDropsAndCountsEveryKindAtFormat14() {
         bucket = new TestBucket(new BucketLimits(10, 1 << 20, 10_000, 128));
-        bucket.format = FormatVersion.OLDEST;
+        bucket.format = ReplayedFormat.ACCEPTED_MESSAGES - 1;
         for (int i = 0; i < 30; i++) {
             bucket.batch(RECORD, open("c", null));
         }

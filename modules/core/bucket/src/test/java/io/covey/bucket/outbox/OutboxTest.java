@@ -8,7 +8,6 @@ import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.BucketLimits;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.Will;
 import io.covey.bucket.replay.ReplayedFormat;
 import java.util.List;
@@ -47,7 +46,7 @@ class OutboxTest {
 
     @Test
     void aBucketAtFormat14DropsFurtherWillsOfTheSameClients() {
-        account.setFormat(FormatVersion.ACCEPTED_MESSAGES - 1);
+        account.setFormat(ReplayedFormat.ACCEPTED_MESSAGES - 1);
         publish(2 * Outbox.ENTRIES_MAX + 5, i -> "c" + i % Outbox.ENTRIES_MAX);
 
         assertThat(outbox.dropped()).isEqualTo(5);

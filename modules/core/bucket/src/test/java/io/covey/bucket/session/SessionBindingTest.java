@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.covey.bucket.TestBucket;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueLimits;
+import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.QoS;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -102,7 +102,7 @@ class SessionBindingTest {
 
     @Test
     void thePreviousFormatReplacesNoSession() {
-        bucket.format = FormatVersion.OWNERS - 1;
+        bucket.format = ReplayedFormat.OWNERS - 1;
         bucket.close("c", ((Result.SessionOpened) open("ann", false, 60)).epoch());
 
         assertThat(open("bob", false, 60)).isEqualTo(DENIED);

@@ -55,7 +55,6 @@ final class DeliveryChecks {
     boolean isStorable(Delivery delivery) {
         // $SYS/# also matches client events, which most of its subscribers may never read.
         return permissions.denialPolicy().withholds()
-                && effects.canWithhold()
                 && delivery.qos() != QoS.AT_MOST_ONCE
                 && !Namespace.local(delivery.message().topic()).startsWith("$SYS/");
     }

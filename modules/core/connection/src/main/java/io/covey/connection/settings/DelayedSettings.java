@@ -5,9 +5,8 @@ package io.covey.connection.settings;
  *
  * @param enabled if false, topics below {@code $delayed/} are ordinary topics
  * @param partitionMessagesMax how many delayed messages one partition may store
- * @param retrySeconds for how long after it became due a message is retried if a queue or retained limit rejects it
  */
-public record DelayedSettings(boolean enabled, int partitionMessagesMax, int retrySeconds) {
+public record DelayedSettings(boolean enabled, int partitionMessagesMax) {
     public static final DelayedSettings DEFAULT =
-            new DelayedSettings(/* enabled= */ true, /* partitionMessagesMax= */ 100_000, /* retrySeconds= */ 60);
+            new DelayedSettings(/* enabled= */ true, /* partitionMessagesMax= */ 100_000);
 }

@@ -61,9 +61,6 @@ public interface ConnectionEffects {
     /** Calls {@code Connection.acknowledgementsConfirmed} once the bucket has stored all earlier acknowledgements. */
     void confirmAcknowledgements();
 
-    /** Returns whether the cluster's format version allows {@link #withhold}. */
-    boolean canWithhold();
-
     /** Sends a {@code Command.Withhold} with these fields. The result goes to {@code OutboundDeliveries.withheld}. */
     void withhold(long checkedBelow, long[] denied, int heldMessages, long heldBytes, boolean recheck, long acl);
 

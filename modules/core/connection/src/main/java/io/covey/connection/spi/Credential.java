@@ -37,11 +37,6 @@ public interface Credential {
         return "";
     }
 
-    /** Returns whether the client's sessions are bound to an attribute, so that the first alias is what they were bound to before. */
-    default boolean ownsByAttribute() {
-        return false;
-    }
-
     /** Returns whether the rules of other users depend on the client id, so that they must not take this client's. */
     default boolean reservesClientId() {
         return false;

@@ -10,7 +10,6 @@ import io.covey.bucket.command.DeclarationCommand;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.deadletter.MessageLetter;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.SessionKind;
 import io.covey.protocol.Delivery;
@@ -30,7 +29,6 @@ public final class DeadLetters implements LocalSession.Listener {
 
     private static final int BATCH_MESSAGES_MAX = 64;
     private static final long RETRY_MICROS = 200_000;
-    private static final int[] NO_SUBSCRIPTION_IDS = {};
 
     /** Only the budget limits the queue, so that it drops nothing. */
     private static final QueueLimits UNLIMITED = new QueueLimits(2_000_000_000, 1L << 50, 0);
@@ -140,8 +138,8 @@ public final class DeadLetters implements LocalSession.Listener {
         int[] open = {batch.size()};
         boolean[] rejected = {false};
         for (DeadLetter letter : batch) {
-            environment.command(clientId(), command(letter, before.epoch()), result -> {
-                if (result instanceof Result.Done || result instanceof Result.Dispatched) {
+            environment.command(clientId(), command(letter), result -> {
+                if (result instanceof Result.Done) {
                     stored(letter);
                 } else {
                     rejected[0] = true;
@@ -155,16 +153,10 @@ public final class DeadLetters implements LocalSession.Listener {
         }
     }
 
-    private Command command(DeadLetter letter, long epoch) {
+    private Command command(DeadLetter letter) {
         Delivery delivery = letter.delivery;
         Message message =
                 MessageLetter.forReplay(delivery.message(), delivery.message().publishedAtMillis());
-        if (environment.format().getAsInt() < FormatVersion.DEAD_LETTERS) {
-            return new Command.EnqueueRetained(
-                    clientId(),
-                    epoch,
-                    List.of(new Command.EnqueueRetained.Item(message, delivery.qos(), false, NO_SUBSCRIPTION_IDS)));
-        }
         return new DeclarationCommand.AppendDeadLetter(
                 clientId(),
                 new MessageLetter(letter.detail, message).encode(delivery.qos(), message.expiresAtMillis()),

@@ -11,7 +11,6 @@ import io.covey.wire.remote.RemoteAddress;
 import io.covey.wire.remote.RemoteInput;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * @param cluster connects an in-process client to this cluster
  * @param network opens connections to remote brokers
  * @param retained this cluster's retained messages
- * @param format returns the cluster's format version
  * @param packetBytesMax the maximum packet size of this cluster
  * @param deadLetters decides when the dead-letter queue takes no more messages
  */
@@ -30,7 +28,6 @@ public record BridgeEnvironment(
         Network network,
         RetainedMessages retained,
         BucketCommands buckets,
-        IntSupplier format,
         int packetBytesMax,
         LoopDetector loopDetector,
         BridgeEvents events,

@@ -8,8 +8,11 @@ import io.covey.bridge.runtime.BridgeEvents;
 import io.covey.bridge.runtime.BridgeLog;
 import io.covey.bridge.settings.BridgeSettings;
 import io.covey.broker.operator.QueueMove;
+import io.covey.bucket.command.Command;
+import io.covey.bucket.command.Result;
 import io.covey.bucket.deadletter.MessageLetter;
 import io.covey.bucket.model.QueueLimits;
+import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.QoS;
@@ -20,6 +23,7 @@ import io.covey.protocol.packet.PubAck;
 import io.covey.protocol.packet.PubComp;
 import io.covey.protocol.packet.PubRec;
 import io.covey.protocol.packet.Publish;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -296,10 +300,8 @@ class RejectedMessagesTest {
         assertThat(model.deadLettered).isEqualTo(Map.of(BridgeEvents.Drop.INVALID, 1));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {14, 15})
-    void theLimitOfTheBridgesQueueDropsNoDeadLetter(int format) {
-        model.format = format;
+    @Test
+    void theLimitOfTheBridgesQueueDropsNoDeadLetter() {
         model.queue = new QueueLimits(3, 0, 0);
         remote.onPublish = packet -> packet.topic().equals("x/bad") ? ReasonCode.NOT_AUTHORIZED : ReasonCode.SUCCESS;
         model.start("x/# out 1");
@@ -311,9 +313,35 @@ class RejectedMessagesTest {
         assertThat(remote.payloads()).containsExactly("good");
         assertThat(model.deadLetters()).hasSize(4);
         assertThat(model.dropped).isEmpty();
-        assertThat(model.cluster.queue(BridgeModel.DEAD_LETTERS))
-                .as("0.5 reads only plain messages")
-                .allMatch(entry -> (MessageLetter.decode(entry) == null) == (format == 14));
+    }
+
+    @Test
+    void aPlainDeadLetterOfFormat14IsReplayed() {
+        remote.onPublish = packet -> packet.topic().equals("x/bad") ? ReasonCode.NOT_AUTHORIZED : ReasonCode.SUCCESS;
+        model.start("x/# out 1").publishNumbers("x/bad", 1, 1);
+        model.time.pass(5);
+        Message plain = new Message(
+                "x/old",
+                "old".getBytes(StandardCharsets.UTF_8),
+                QoS.AT_LEAST_ONCE,
+                false,
+                Properties.EMPTY,
+                0,
+                Message.NEVER);
+        var item = new Command.EnqueueRetained.Item(plain, QoS.AT_LEAST_ONCE, false, new int[0]);
+        var node = model.cluster.node();
+        String queue = BridgeModel.DEAD_LETTERS;
+        node.command(queue, new Command.DescribeSession(queue), found -> {
+            long epoch = ((Result.SessionDescribed) found).session().epoch();
+            node.command(queue, new Command.EnqueueRetained(queue, epoch, List.of(item)), stored -> {});
+        });
+        model.time.pass(1);
+        assertThat(model.deadLetters()).containsExactly("0", "old");
+
+        node.moveQueue(queue, BridgeModel.SESSION, moved -> {});
+        model.time.pass(5);
+
+        assertThat(remote.payloads()).containsExactly("old");
     }
 
     @Test

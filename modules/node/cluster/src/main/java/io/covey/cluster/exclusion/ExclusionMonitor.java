@@ -172,8 +172,8 @@ public final class ExclusionMonitor {
                 self.getUuid(),
                 entries,
                 size,
-                settings.nodesNeededOf(size, memberVitals.formatVersion()),
-                settings.buckets().replicasForWrite(memberVitals.formatVersion()),
+                settings.nodesNeededOf(size),
+                settings.buckets().replicasForWrite(),
                 settings.buckets().partitionCount());
     }
 

@@ -51,10 +51,6 @@ public final class MemberVitals {
         return Math.max(agreed > 0 ? agreed : configured, membership.nodeIds().size());
     }
 
-    int formatVersion() {
-        return host.format().version();
-    }
-
     /** Adds the member's state to the vitals of its process. */
     Vitals addTo(Vitals process, MemberList view, boolean isBusOpen, long nowMillis) {
         HazelcastInstance member = buckets.member();

@@ -6,7 +6,6 @@ import com.hazelcast.core.HazelcastInstance;
 import io.covey.cluster.ClusterMaps;
 import io.covey.cluster.ClusterSettings;
 import io.covey.cluster.ClusterStorage;
-import io.covey.cluster.MemberAttributes;
 import io.covey.cluster.MemberNames;
 import io.covey.grid.AttributeUpdate;
 import io.covey.grid.GridMember;
@@ -21,7 +20,7 @@ public final class BackupCount {
     public static final int OF_NEW_CLUSTER = 2;
 
     /** The default of Covey 0.5, which did not record its count on disk. */
-    public static final int OF_RELEASE_0_5 = 1;
+    private static final int OF_RELEASE_0_5 = 1;
 
     /** Member attribute: the count that the member uses. The other members see its value from before it joined. */
     public static final String ATTRIBUTE = "covey.backup-count";
@@ -112,11 +111,7 @@ public final class BackupCount {
     }
 
     private static int of(Member member) {
-        String count = member.getAttribute(ATTRIBUTE);
-        return Integer.parseInt(
-                count != null
-                        ? count
-                        : ClusterWideSettings.decode(member.getAttribute(MemberAttributes.COMMON))
-                                .getOrDefault(KEY, Integer.toString(OF_RELEASE_0_5)));
+        // A member that lacks the attribute is too old, which the check of its format version reports.
+        return Integer.parseInt(member.getAttributes().getOrDefault(ATTRIBUTE, Integer.toString(OF_RELEASE_0_5)));
     }
 }

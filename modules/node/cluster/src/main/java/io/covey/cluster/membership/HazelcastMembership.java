@@ -124,7 +124,7 @@ public final class HazelcastMembership implements MembershipListener, MigrationL
         this.fence = GridMember.of(hazelcast).fence();
         this.migrations = new MigrationBroadcast(hazelcast, host);
         this.failureDetector = new FailureDetector(hazelcast, settings.timing(), thread, this::processEnded);
-        this.zones = new ZoneMonitor(hazelcast, settings, host.format()::version);
+        this.zones = new ZoneMonitor(hazelcast, settings);
         this.size = new AgreedSize(hazelcast, settings, host.storage(), thread, nodes -> {
             agreedNodes = nodes;
             if (listener != null) {

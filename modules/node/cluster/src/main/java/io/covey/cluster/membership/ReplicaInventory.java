@@ -126,8 +126,6 @@ public record ReplicaInventory(
         String formation = in.string();
         List<Long> nodes = ListCodec.read(in, ByteReader::i64);
         List<Copy> copies = ListCodec.read(in, each -> new Copy(each.u8(), BucketVersion.read(each)));
-        // Covey 0.5 neither writes nor reads the last field.
-        return new ReplicaInventory(
-                formation, nodes, copies, in.i64(), in.bool(), in.i64(), in.remaining() > 0 && in.bool());
+        return new ReplicaInventory(formation, nodes, copies, in.i64(), in.bool(), in.i64(), in.bool());
     }
 }

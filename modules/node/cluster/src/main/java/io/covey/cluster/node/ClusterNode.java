@@ -171,8 +171,7 @@ public final class ClusterNode {
         buckets = new HazelcastBuckets(
                 hazelcast,
                 settings.buckets().partitionCount(),
-                settings.timing().backupTimeoutMillis(),
-                storage.isSynced());
+                settings.timing().backupTimeoutMillis());
         membership = new HazelcastMembership(hazelcast, host, nodeId, thread, settings, buckets::memberLeft);
         formation = new Formation(
                 hazelcast,
@@ -250,8 +249,8 @@ public final class ClusterNode {
                 new ClusterNode(settings, options.getEventLoopPoolSize(), incarnation, storage, load, haltSwitch);
         try {
             node.exclusion.start();
-            ClusterWideSettings.check(node.settings, node.hazelcast);
             node.host.format().check(node.hazelcast.getCluster().getMembers());
+            ClusterWideSettings.check(node.settings, node.hazelcast);
             node.promotion.runIfNotFormed(node.formation::checkDirectory);
             node.startVertx(options, extras);
         } catch (RuntimeException failure) {
@@ -762,8 +761,8 @@ public final class ClusterNode {
 
     private void merged() {
         try {
-            ClusterWideSettings.check(settings, hazelcast);
             host.format().check(hazelcast.getCluster().getMembers());
+            ClusterWideSettings.check(settings, hazelcast);
         } catch (IllegalStateException different) {
             notifyListener(attached -> attached.ended(String.valueOf(different.getMessage())));
             return;

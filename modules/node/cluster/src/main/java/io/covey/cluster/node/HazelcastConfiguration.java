@@ -224,7 +224,6 @@ public final class HazelcastConfiguration {
         RemovedNodes.publish(host.storage(), config.getMemberAttributeConfig());
         config.getMemberAttributeConfig()
                 .setAttribute(MemberAttributes.NODE_ID, nodeId)
-                .setAttribute(MemberAttributes.EXCLUSION, "true")
                 .setAttribute(
                         MemberAttributes.MINIMUM,
                         Integer.toString(settings.members().minimum()))

@@ -7,17 +7,14 @@ import io.covey.control.ZoneStatus;
 import io.covey.grid.GridMember;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntSupplier;
 
 /** Evaluates, from the member list and the partition table, what the loss of each zone would cost. */
 public final class ZoneMonitor {
     private final HazelcastInstance hazelcast;
     private final ClusterSettings settings;
-    private final IntSupplier formatVersion;
     private volatile ZoneStatus status;
 
-    public ZoneMonitor(HazelcastInstance hazelcast, ClusterSettings settings, IntSupplier formatVersion) {
-        this.formatVersion = formatVersion;
+    public ZoneMonitor(HazelcastInstance hazelcast, ClusterSettings settings) {
         this.hazelcast = hazelcast;
         this.settings = settings;
         this.status = new ZoneStatus(settings.zone(), List.of(), 0);
@@ -39,7 +36,7 @@ public final class ZoneMonitor {
         boolean hasZones = nodeZones.stream().anyMatch(zone -> !zone.isEmpty());
         int size = Math.max(
                 serving.size(), agreedSize > 0 ? agreedSize : settings.members().expected());
-        int needed = settings.nodesNeededOf(size, formatVersion.getAsInt());
+        int needed = settings.nodesNeededOf(size);
         status = ZoneStatus.of(settings.zone(), nodeZones, hasZones ? replicaZones() : List.of(), needed);
     }
 

@@ -522,7 +522,7 @@ public final class Formation implements Runnable {
                 .max()
                 .orElse(0);
         long[] offsets = disks.keySet().stream()
-                .mapToLong(id -> marks.get(CLOCK_PREFIX + id) instanceof Long millis ? millis : 0) // Covey 0.5 has none
+                .mapToLong(id -> marks.get(CLOCK_PREFIX + id) instanceof Long millis ? millis : 0)
                 .sorted()
                 .toArray();
         long median = offsets[(offsets.length - 1) / 2]; // of two, the earlier one: late expiry loses nothing

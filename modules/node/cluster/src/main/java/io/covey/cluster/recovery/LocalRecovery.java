@@ -4,7 +4,6 @@ import com.hazelcast.cluster.Member;
 import com.hazelcast.core.IndeterminateOperationStateException;
 import io.covey.bucket.batch.AppliedBatch;
 import io.covey.bucket.batch.ReplicaVersion;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.cluster.ClusterStorage;
 import io.covey.cluster.membership.ReplicaInventory;
 import io.covey.cluster.replication.HazelcastBuckets;
@@ -78,9 +77,7 @@ final class LocalRecovery {
                 return false;
             }
             if (!copy.version().equals(version.version())) {
-                // Until the format version has risen, a member may run Covey 0.5, which cannot catch up.
-                List<AppliedBatch> ofHolder =
-                        host.format().version() > FormatVersion.OLDEST ? own.batchesAfter(copy.version()) : null;
+                List<AppliedBatch> ofHolder = own.batchesAfter(copy.version());
                 if (ofHolder == null) {
                     return false;
                 }

@@ -17,7 +17,7 @@ sealed interface BatchResponse {
      */
     record Applied(BatchResult result, long replicas) implements BatchResponse {
         Applied(BatchResult result) {
-            this(result, ReplicaSyncs.ALL_MEMBERS);
+            this(result, ReplicaSyncs.NO_MEMBER);
         }
     }
 

@@ -82,7 +82,7 @@ final class BatchResponses {
         for (int i = 0; i < answers.length; i++) {
             answers[i] = BatchResponse.read(in);
         }
-        for (int i = 0; i < answers.length && in.remaining() > 0; i++) {
+        for (int i = 0; i < answers.length; i++) {
             if (answers[i] instanceof BatchResponse.Applied applied) {
                 answers[i] = new BatchResponse.Applied(applied.result(), in.i64());
             }

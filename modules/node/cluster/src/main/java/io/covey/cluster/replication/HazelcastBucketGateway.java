@@ -377,7 +377,8 @@ public final class HazelcastBucketGateway implements BucketGateway {
     private void completed(Attempt attempt, BatchResponse onResponse) {
         if (onResponse instanceof BatchResponse.Applied applied) {
             inFlight[attempt.partition] = null;
-            if (mustSync(attempt.batch, applied.replicas())) {
+            // An owner with Covey 0.6 names all members for a read.
+            if (applied.replicas() != ReplicaSyncs.NO_MEMBER && !attempt.batch.isRead()) {
                 syncs.await(applied.replicas(), buckets.addresses(), attempt.answer.written(applied.result()));
             } else {
                 attempt.answer.confirmed(applied.result());
@@ -391,12 +392,6 @@ public final class HazelcastBucketGateway implements BucketGateway {
             compareIfOverdue(attempt.partition);
             unknown(attempt, "unconfirmed");
         }
-    }
-
-    private boolean mustSync(Batch batch, long replicas) {
-        return replicas == ReplicaSyncs.ALL_MEMBERS
-                ? buckets.isSynced() && !batch.isRead()
-                : replicas != ReplicaSyncs.NO_MEMBER;
     }
 
     private void compareIfOverdue(int partition) {

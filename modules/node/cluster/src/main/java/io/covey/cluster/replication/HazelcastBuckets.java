@@ -35,18 +35,13 @@ public final class HazelcastBuckets {
     private final PartitionEntries entries;
     private final PartitionLocator locator;
     private final int timeoutMillis;
-    private final boolean synced;
     private final LargeTransfer.Budget transfers =
             new LargeTransfer.Budget(Runtime.getRuntime().maxMemory() / 32, System::nanoTime);
     private final List<HazelcastBucketGateway> gateways = new CopyOnWriteArrayList<>();
 
-    /**
-     * @param timeoutMillis the timeout for responses to batches
-     * @param synced whether a response waits until all replicas have synced
-     */
-    public HazelcastBuckets(HazelcastInstance hazelcast, int partitionCount, int timeoutMillis, boolean synced) {
+    /** @param timeoutMillis the timeout for responses to batches */
+    public HazelcastBuckets(HazelcastInstance hazelcast, int partitionCount, int timeoutMillis) {
         this.timeoutMillis = timeoutMillis;
-        this.synced = synced;
         map = hazelcast.getMap(ClusterMaps.BUCKETS);
         member = GridMember.of(hazelcast);
         entries = new PartitionEntries(hazelcast, ClusterMaps.BUCKETS, partitionCount);
@@ -156,11 +151,6 @@ public final class HazelcastBuckets {
     /** Returns the member instance that partition threads see, rather than its proxy. */
     public HazelcastInstance member() {
         return member.original();
-    }
-
-    /** Returns whether a response waits until all replicas have synced. */
-    boolean isSynced() {
-        return synced;
     }
 
     List<Address> addresses() {

@@ -6,7 +6,6 @@ import com.hazelcast.spi.exception.RetryableHazelcastException;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.batch.BatchOutcome;
 import io.covey.cluster.BucketHolder;
-import io.covey.cluster.ReplicaSyncs;
 import io.covey.cluster.TypeIds;
 import io.covey.grid.MemberOperation;
 import io.covey.protocol.PayloadReader;
@@ -102,7 +101,7 @@ public final class OwnerBatchOperation extends MemberOperation {
             }
             replication.applied(index, part, applied, assignmentVersion);
         } else if (outcome instanceof BatchOutcome.Read read) {
-            replication.onResponse(index, new BatchResponse.Applied(read.result(), ReplicaSyncs.ALL_MEMBERS));
+            replication.onResponse(index, new BatchResponse.Applied(read.result()));
         } else {
             replication.onResponse(index, new BatchResponse.Refused(((BatchOutcome.Rejected) outcome).rejection()));
         }

@@ -170,9 +170,9 @@ public final class PartitionHost {
         return replication.backupCount();
     }
 
-    /** Returns the fewest replicas, including its own, with which an owner accepts a batch at the cluster's format. */
+    /** Returns the fewest replicas, including its own, with which an owner accepts a batch. */
     public int replicasForWrite() {
-        return replication.replicasForWrite(format.version());
+        return replication.replicasForWrite();
     }
 
     private int backupsRequired() {

@@ -85,6 +85,6 @@ public final class ReplicaQuery extends MemberQuery {
         kind = Kind.values()[encoded.u8()];
         partition = encoded.varInt();
         copy = encoded.bool() ? ReplicaVersion.read(encoded) : null;
-        forBackup = encoded.remaining() > 0 && encoded.bool(); // Covey 0.5 omits it
+        forBackup = encoded.bool();
     }
 }

@@ -2,8 +2,6 @@ package io.covey.cluster.replication;
 
 import com.hazelcast.core.HazelcastInstance;
 import io.covey.bucket.batch.BatchOutcome;
-import io.covey.bucket.batch.SyncNeed;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.cluster.ReplicaSyncs;
 import io.covey.grid.MemberOperation;
 import java.util.ArrayList;
@@ -77,11 +75,8 @@ final class Replication {
 
     /** Records an applied batch and queues it for the backups. */
     void applied(int index, OwnerBatchOperation.Part part, BatchOutcome.Applied outcome, int assignmentVersion) {
-        // With fsync, a sender of the previous release waits for a sync after every batch.
-        boolean isOptional = outcome.step().format() >= FormatVersion.OPTIONAL_SYNCS;
-        boolean mustSync =
-                host.storage().journal().mustSync(outcome.syncNeed().max(isOptional ? SyncNeed.NONE : SyncNeed.DATA));
-        long replicas = isOptional ? ReplicaSyncs.NO_MEMBER : ReplicaSyncs.ALL_MEMBERS;
+        boolean mustSync = host.storage().journal().mustSync(outcome.syncNeed());
+        long replicas = ReplicaSyncs.NO_MEMBER;
         if (mustSync) {
             replicas = ReplicaSyncs.bitOf(here.getCluster().getLocalMember().getAddress());
         }

@@ -29,7 +29,7 @@ import java.util.function.Supplier;
 public final class NamedPayloads {
     private static final int CHUNK_BYTES = 1 << 20;
 
-    /** The first byte. Covey 0.5 also sends a snapshot without a header, which begins with its format, a small number. */
+    /** The first byte, which distinguishes it from the forms of {@code ReplicaCodec}. */
     private static final int WITHOUT_PAYLOADS = 0x7F;
 
     private static final int HEAD_CAPACITY = 256;
@@ -95,13 +95,10 @@ public final class NamedPayloads {
      */
     public Bucket decode(byte[] bytes) {
         PayloadReader payloads = PayloadPool.payloadReader();
-        ByteReader in = new ByteReader(bytes).with(payloads);
-        if (bytes[0] == WITHOUT_PAYLOADS) {
-            in.u8();
-            String sender = in.string();
-            for (int left = in.varInt(); left > 0; left--) {
-                payloads.add(payload(sender, in.varInt(), in.i64(), in.string()));
-            }
+        ByteReader in = new ByteReader(bytes, 1, bytes.length - 1).with(payloads);
+        String sender = in.string();
+        for (int left = in.varInt(); left > 0; left--) {
+            payloads.add(payload(sender, in.varInt(), in.i64(), in.string()));
         }
         return Bucket.restore(in, limits);
     }

@@ -7,7 +7,6 @@ import io.covey.bucket.model.BucketVersion;
 import io.covey.cluster.membership.AgreedSize;
 import io.covey.cluster.membership.ReplicaInventory;
 import io.covey.cluster.membership.ReplicaInventory.Copy;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -92,15 +91,6 @@ class RecoveryPlanTest {
         diskAfterPowerLoss("c", ABSENT);
 
         assertThat(RecoveryPlan.of(disks, 1, THREE, 3).sources()).containsExactly("b");
-    }
-
-    @Test
-    void anInventoryOfThePreviousReleaseCountsAsComplete() {
-        diskAfterPowerLoss("a", sound(1, 5));
-        byte[] bytes = disks.get("a").toBytes();
-
-        assertThat(ReplicaInventory.read(Arrays.copyOf(bytes, bytes.length - 1)).mayLackWrites())
-                .isFalse();
     }
 
     @Test

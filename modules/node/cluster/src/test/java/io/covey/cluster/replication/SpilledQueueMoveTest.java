@@ -232,9 +232,7 @@ class SpilledQueueMoveTest {
         }
 
         @Override
-        public boolean announce(List<Shortage> shortages) {
-            return false;
-        }
+        public void announce(List<Shortage> shortages) {}
     }
 
     private void awaitBlocker(String pattern) {

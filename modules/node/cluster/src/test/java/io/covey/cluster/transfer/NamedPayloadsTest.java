@@ -79,14 +79,6 @@ class NamedPayloadsTest implements NamedPayloads.PayloadSource {
     }
 
     @Test
-    void theSnapshotOfThePreviousReleaseHasNoHeader() {
-        retain(3);
-
-        assertThat(receiver.decode(bucket.serialize().toByteArray()).digest()).isEqualTo(bucket.digest());
-        assertThat(fetchedBytes).isZero();
-    }
-
-    @Test
     void aMissingOrCorruptPayloadFailsTheTransfer() {
         retain(6, 7);
         byte[] bytes = sender.encode(bucket).toByteArray();

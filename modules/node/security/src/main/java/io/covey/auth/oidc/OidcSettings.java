@@ -125,7 +125,7 @@ public final class OidcSettings {
                         OidcKeys.READ,
                         OidcKeys.MONITOR,
                         OidcKeys.SUPPORT)
-                // Without the support role, sessions stay valid on the nodes of release 0.5.
+                // An empty key would invalidate the sessions that earlier releases have signed.
                 .filter(key -> !key.equals(OidcKeys.SUPPORT)
                         || !configuration.get(OidcKeys.SUPPORT).isEmpty())
                 .map(configuration::text)

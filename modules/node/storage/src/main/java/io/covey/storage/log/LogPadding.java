@@ -44,7 +44,10 @@ public final class LogPadding {
     private long lastSyncPosition;
     private long averageSyncBytes;
 
-    /** @param formatAllows whether the directory's format version keeps out the releases that cannot read padding */
+    /**
+     * @param formatAllows whether the directory's format version keeps out the releases that cannot read padding. A node
+     *     that its cluster rejects must leave the directory readable for them
+     */
     public LogPadding(StorageSettings settings, DiskReserve reserve, BooleanSupplier formatAllows) {
         this.settings = settings;
         this.reserve = reserve;

@@ -349,7 +349,7 @@ public final class StorageDirectory {
                     manifest.newestSegment(),
                     running.log().end(),
                     space,
-                    new LogPadding(settings, space, () -> identity.format() >= FormatVersion.PADDED_LOG));
+                    new LogPadding(settings, space, () -> identity.format() >= FormatVersion.OLDEST));
             if (!onDevice) {
                 log.markBegin();
             }

@@ -211,7 +211,7 @@ class DiskJournalTest {
     @EnumSource(value = Durability.class, names = "MEMORY", mode = EnumSource.Mode.EXCLUDE)
     void whatDoesNotGrowGoesOnForGoodOnAFullDisk(Durability durability) {
         StorageSettings settings = new StorageSettings(durability, 40_000, 60_000, 8_192);
-        TestNode node = new TestNode(disk, 3, settings, 5).padded();
+        TestNode node = new TestNode(disk, 3, settings, 5);
         fill(node);
         await(() -> state(node), () -> node.journal.statistics().reserveBytes() == settings.reserveBytes() / 2);
         disk.room(0);

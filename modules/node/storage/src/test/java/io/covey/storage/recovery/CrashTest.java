@@ -3,7 +3,6 @@ package io.covey.storage.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.bucket.Bucket;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.storage.Durability;
 import io.covey.storage.MemoryDisk;
 import io.covey.storage.RecoveredReplica;
@@ -16,8 +15,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Lets the process crash after any written byte. Recovery must find all confirmed batches, and no bucket that the node never had. */
 @Tag("sampled")
@@ -57,7 +54,7 @@ class CrashTest {
             Random random = new Random(seed);
             MemoryDisk disk = new MemoryDisk();
             for (int life = 0; life < 3; life++) {
-                TestNode node = new TestNode(disk, PARTITIONS, FSYNC, seed * 10L + life).padded();
+                TestNode node = new TestNode(disk, PARTITIONS, FSYNC, seed * 10L + life);
                 disk.crashAfter(random.nextInt(random.nextBoolean() ? 3_000 : 60_000));
                 for (int i = 0; i < 1_000 && node.step(); i++) {
                     node.confirmAll();
@@ -75,16 +72,13 @@ class CrashTest {
         assertThat(padded).isGreaterThan(KILL_SEEDS);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {FormatVersion.OLDEST, FormatVersion.PADDED_LOG})
-    void afterThePowerWasLostEveryBucketIsAtAVersionThatItHadAndNotBeforeTheLastThatWasSynced(int format)
-            throws Exception {
+    @Test
+    void afterThePowerWasLostEveryBucketIsAtAVersionThatItHadAndNotBeforeTheLastThatWasSynced() throws Exception {
         for (int seed = 0; seed < POWER_LOSS_SEEDS; seed++) {
             Random random = new Random(seed);
             MemoryDisk disk = new MemoryDisk();
             for (int life = 0; life < 3; life++) {
                 TestNode node = new TestNode(disk, PARTITIONS, FSYNC, seed * 10L + life);
-                node.directory.recordFormat(format);
                 for (int i = random.nextInt(200); i >= 0; i--) {
                     node.step();
                 }

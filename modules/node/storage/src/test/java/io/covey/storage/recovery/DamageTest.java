@@ -239,6 +239,7 @@ class DamageTest {
         disk.replaceBy(left);
         node.abandon();
         disk.replaceBy(left); // a killed process does not write the files of a clean stop
+        disk.truncate(segment(0), LogFormat.unpaddedLength(disk.read(segment(0)), 0));
         return segment(0);
     }
 

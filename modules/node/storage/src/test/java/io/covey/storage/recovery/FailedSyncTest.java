@@ -51,7 +51,7 @@ class FailedSyncTest {
     }
 
     private TestNode confirmed(StorageSettings settings, long seed) throws InterruptedException {
-        TestNode node = new TestNode(disk, PARTITIONS, settings, seed, events).padded();
+        TestNode node = new TestNode(disk, PARTITIONS, settings, seed, events);
         for (int i = 0; i < 100; i++) {
             assertThat(node.step()).isTrue();
         }

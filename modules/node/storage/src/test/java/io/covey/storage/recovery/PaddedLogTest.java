@@ -2,12 +2,14 @@ package io.covey.storage.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.bucket.model.FormatVersion;
 import io.covey.storage.Durability;
 import io.covey.storage.LogFormat;
 import io.covey.storage.MemoryDisk;
 import io.covey.storage.RecoveredReplica;
 import io.covey.storage.StorageDamage;
 import io.covey.storage.StorageSettings;
+import io.covey.storage.format.NodeIdentity;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -53,7 +55,7 @@ class PaddedLogTest {
     }
 
     private TestNode padded(StorageSettings settings) {
-        return new TestNode(disk, PARTITIONS, settings, 1).padded();
+        return new TestNode(disk, PARTITIONS, settings, 1);
     }
 
     /** Returns the files that a kill leaves after many synced batches. */
@@ -88,11 +90,15 @@ class PaddedLogTest {
 
     @Test
     void theLogIsPaddedOnlyOnceTheFormatPreventsARollback() throws Exception {
+        new NodeIdentity(TestNode.NAME, "", PARTITIONS)
+                .withFormat(FormatVersion.OLDEST - 1)
+                .write(disk);
         TestNode node = new TestNode(disk, PARTITIONS, FSYNC, 1);
         syncedSteps(node, 20);
         assertThat(paddingBytes(disk)).isZero();
 
-        syncedSteps(node.padded(), 1);
+        node.directory.recordFormat(FormatVersion.OLDEST);
+        syncedSteps(node, 1);
 
         assertThat(paddingBytes(disk)).isPositive();
         node.abandon();

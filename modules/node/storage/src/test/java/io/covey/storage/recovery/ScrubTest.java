@@ -3,7 +3,6 @@ package io.covey.storage.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.bucket.batch.Spill;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.storage.Durability;
 import io.covey.storage.ExpectedChunks;
 import io.covey.storage.LogFormat;
@@ -47,9 +46,6 @@ class ScrubTest {
 
     @BeforeEach
     void start() {
-        StorageDirectory created = StorageDirectory.open(directory, TestNode.NAME, "", PARTITIONS);
-        created.recordFormat(FormatVersion.PADDED_LOG);
-        created.close();
         start(CONTINUOUS);
         node.subscribe(0);
         node.subscribe(1);

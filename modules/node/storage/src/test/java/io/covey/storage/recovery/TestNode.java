@@ -11,7 +11,6 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.BucketVersion;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
@@ -82,12 +81,6 @@ public final class TestNode {
                 journal.adopt(copies.get(i));
             }
         }
-    }
-
-    /** Raises the format version to one that lets the log be padded, with {@code Durability.FSYNC}. */
-    public TestNode padded() {
-        directory.recordFormat(FormatVersion.PADDED_LOG);
-        return this;
     }
 
     /** Applies a random batch to a random bucket and writes it. Returns whether the batch may be confirmed. */

@@ -14,7 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Rejects this release, or its hold, if it is below the format version of the data. Reads that version from the nodes'
+ * Rejects this release, or its hold, if it is below the format version of the data, and a rolling upgrade from an older
+ * version than it can share a cluster with. Reads that version from the nodes'
  * metrics, which need no credentials.
  *
  * @param host resolves to all nodes, as the headless Service does
@@ -31,14 +32,20 @@ record FormatRules(String host, int port, Consumer<String> reject, Consumer<Stri
      * Checks this release and its hold. Blocks.
      *
      * @param hold a version, or {@code auto}
+     * @param joins whether the release's nodes must join the running ones
      */
-    void check(String hold) {
+    void check(String hold, boolean joins) {
         boolean isHeld = hold.matches("\\d{1,9}");
         try {
             int version = readVersion();
             if (version > FormatVersion.NEWEST) {
                 reject.accept("image: this release reads up to format version " + FormatVersion.NEWEST
                         + ", but the data already has " + version + "; keep the newer image, or restore a backup");
+            } else if (joins && version < FormatVersion.OLDEST) {
+                reject.accept("the cluster writes format version " + version + ", but a rolling upgrade needs "
+                        + FormatVersion.OLDEST
+                        + "; first upgrade with the chart and image of Covey 0.6 and formatVersion="
+                        + FormatVersion.OLDEST + ", or stop all nodes (docs/guides/operate/upgrading.md)");
             } else if (isHeld && Integer.parseInt(hold) < version) {
                 reject.accept("formatVersion: " + hold + " is not allowed, because the data already has format version "
                         + version + "; set auto or " + version);

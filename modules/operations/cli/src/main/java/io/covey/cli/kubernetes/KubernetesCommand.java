@@ -61,7 +61,7 @@ public final class KubernetesCommand {
             @Option(names = "--hold", required = true, description = "this release's cluster.format-version")
                     String hold) {
         List<String> problems = new ArrayList<>();
-        new FormatRules(host, port, problems::add, this::log).check(hold);
+        new FormatRules(host, port, problems::add, this::log).check(hold, false);
         for (String problem : problems) {
             log("the rollback is rejected: " + problem);
             log(

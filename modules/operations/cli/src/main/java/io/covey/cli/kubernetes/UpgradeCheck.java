@@ -66,7 +66,9 @@ public final class UpgradeCheck {
         if (installed.podCount() > 0) {
             String hold = release.text("values", "formatVersion");
             new FormatRules(release.text("nodes", "host"), release.number("nodes", "port"), problems::add, warn)
-                    .check(hold.matches("auto|") ? next.setting(ClusterKeys.FORMAT_VERSION) : hold);
+                    .check(
+                            hold.matches("auto|") ? next.setting(ClusterKeys.FORMAT_VERSION) : hold,
+                            next.isClustered() && !scaling.stops());
         }
         return List.copyOf(problems);
     }

@@ -52,7 +52,7 @@ public final class RequestErrors {
                 }));
     }
 
-    /** Describes a node of Covey 0.5, which rejects a dry run or returns no token. */
+    /** Describes a node of an earlier release, which rejects a dry run or returns no token. */
     static ConfigurationException cannotPreview(String address) {
         return new ConfigurationException(
                 "the node at " + address

@@ -242,15 +242,15 @@ class BackupCommandTest {
         String backup = HEAD + PART_0 + text(BackupFile.part(1, raised));
         String hold = "--set=cluster.format-version=";
 
-        assertThat(restore(backup, "a", "--node", "n1", "--drill", hold + 14)).isEqualTo(2);
+        assertThat(restore(backup, "a", "--node", "n1", "--drill", hold + 15)).isEqualTo(2);
 
         assertThat(printed.toString())
-                .contains("cluster.format-version: 14 is not allowed, because the backup has format version "
+                .contains("cluster.format-version: 15 is not allowed, because the backup has format version "
                         + FormatVersion.NEWEST);
         assertThat(directory.resolve("a")).doesNotExist();
         assertThat(restore(backup, "a", "--node", "n1", hold + FormatVersion.NEWEST))
                 .isZero();
-        assertThat(restore(BACKUP, "b", "--node", "n1", hold + 14)).isZero();
+        assertThat(restore(BACKUP, "b", "--node", "n1", hold + 15)).isZero();
     }
 
     @Test

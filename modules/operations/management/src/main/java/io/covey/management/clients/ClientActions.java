@@ -12,7 +12,6 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionSelection;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.management.confirm.Removal;
 import io.covey.management.http.ApiException;
 import io.covey.management.query.RunningBroker;
@@ -187,7 +186,7 @@ final class ClientActions {
             own.runOnContext(turn -> deletion.fail(new ApiException(RunningBroker.UNAVAILABLE, NOT_SERVING)));
             return deletion.future();
         }
-        if (removal.sparesNewMessages() && node.state().members().formatVersion() >= FormatVersion.BOUNDED_PURGES) {
+        if (removal.sparesNewMessages()) {
             node.command(
                     clientId,
                     new MaintenanceCommand.DeleteUnchanged(
@@ -297,15 +296,10 @@ final class ClientActions {
         }
     }
 
-    /** Returns whether a purge can spare the messages that have arrived since its preview. */
-    boolean canBoundPurges() {
-        return broker.requireServing().state().members().formatVersion() >= FormatVersion.BOUNDED_PURGES;
-    }
-
     private void purge(Target target, Removal removal, Consumer<@Nullable String> done) {
         String clientId = target.clientId();
         Future.succeededFuture(clientId)
-                .compose(id -> removal.sparesNewMessages() && canBoundPurges()
+                .compose(id -> removal.sparesNewMessages()
                         ? removal.repeat(
                                         Effect.MESSAGES,
                                         Math.min(target.messages(), removal.previewed(Effect.MESSAGES)),
@@ -342,12 +336,8 @@ final class ClientActions {
 
     private void bind(String clientId, String owner, Consumer<@Nullable String> done) {
         Node node = broker.serving();
-        if (node == null || node.state().members().formatVersion() < FormatVersion.OWNERS) {
-            vertx.runOnContext(turn -> done.accept(
-                    node == null
-                            ? NOT_SERVING
-                            : "this needs format version " + FormatVersion.OWNERS
-                                    + "; complete the upgrade, or set auth.bind-sessions=false until then"));
+        if (node == null) {
+            vertx.runOnContext(turn -> done.accept(NOT_SERVING));
             return;
         }
         // A session's owner is named within its tenant.

@@ -44,7 +44,6 @@ final class ClientDetails {
     private static final int SUBSCRIPTIONS_MAX = 1_000;
 
     private static final int NOT_FOUND = 404;
-    private static final int CONFLICT = 409;
     private static final int UNAVAILABLE = 503;
 
     private final RunningBroker broker;
@@ -201,25 +200,19 @@ final class ClientDetails {
         String clientId = query.clientId();
         Context own = reply.context().vertx().getOrCreateContext();
         Node node = broker.requireServing();
-        boolean hasPages = node.state().members().formatVersion() >= FormatVersion.BOUNDED_PURGES;
         Long after = query.after();
-        if (after != null && !hasPages) {
-            reply.error(
-                    CONFLICT, "after needs format version " + FormatVersion.BOUNDED_PURGES + "; complete the upgrade");
-            return;
-        }
         node.command(
                 clientId,
                 new MaintenanceCommand.ReadQueue(clientId, false, after == null ? query.limit() : 1),
                 head -> {
                     if (after == null || !(head instanceof Result.QueueContents all)) {
-                        own.runOnContext(back -> respondWithQueue(reply, head, null, query, maySend, hasPages));
+                        own.runOnContext(back -> respondWithQueue(reply, head, null, query, maySend));
                     } else {
                         node.command(
                                 clientId,
                                 new MaintenanceCommand.ReadQueueAfter(clientId, after, query.limit()),
                                 page -> own.runOnContext(
-                                        back -> respondWithQueue(reply, page, all.messages(), query, maySend, true)));
+                                        back -> respondWithQueue(reply, page, all.messages(), query, maySend)));
                     }
                 });
     }
@@ -230,8 +223,7 @@ final class ClientDetails {
             @Nullable Result result,
             @Nullable Integer total,
             QueueQuery query,
-            boolean maySend,
-            boolean hasPages) {
+            boolean maySend) {
         if (!(result instanceof Result.QueueContents queue)) {
             reply.error(UNAVAILABLE, "the client's partition is not responding");
             return;
@@ -257,7 +249,7 @@ final class ClientDetails {
                     .map(view -> new QueuedMessage(view, entry.sequence(), state)));
         }
         int following = Math.max(0, queue.messages() - queue.first().size());
-        Long next = following > 0 && hasPages && !queue.first().isEmpty()
+        Long next = following > 0 && !queue.first().isEmpty()
                 ? queue.first().get(queue.first().size() - 1).sequence()
                 : null;
         PayloadViews.all(messages.stream())

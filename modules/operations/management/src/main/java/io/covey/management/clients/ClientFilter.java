@@ -5,7 +5,6 @@ import io.covey.api.binding.ApiJson;
 import io.covey.broker.Node;
 import io.covey.bucket.command.SessionFilter;
 import io.covey.bucket.command.SessionFilter.ConnectionState;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.seen.ConnectionFilter;
 import io.covey.management.http.ApiException;
 import io.covey.management.query.IdPattern;
@@ -25,7 +24,6 @@ record ClientFilter(
         IdPattern users,
         long silentMillis,
         boolean searchesHistories) {
-    private static final int CONFLICT = 409;
 
     /**
      * Returns this filter with the criteria that the buckets evaluate on last connections. If they record none, a search by
@@ -38,12 +36,6 @@ record ClientFilter(
             return this;
         }
         Node node = broker.requireServing();
-        if (node.state().members().formatVersion() < FormatVersion.LAST_CONNECTIONS
-                && silentMillis != ConnectionFilter.ANY) {
-            throw new ApiException(
-                    CONFLICT,
-                    "silentSeconds needs format version " + FormatVersion.LAST_CONNECTIONS + "; complete the upgrade");
-        }
         if (!node.recordsConnections()) {
             ConnectionFilter silent = new ConnectionFilter("*", "", "", 0, ConnectionFilter.ANY, silentMillis, false);
             return silentMillis == ConnectionFilter.ANY

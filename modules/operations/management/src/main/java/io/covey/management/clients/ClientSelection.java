@@ -84,8 +84,7 @@ final class ClientSelection implements Selection<Target> {
     public void count(Target target, Counts counts) {
         counts.add(Effect.CLIENTS, 1);
         // A bounded purge spares new messages, so they do not make its preview outdated.
-        boolean sparesNew =
-                removal.isConfirmed() && action.kind() == ClientAction.Kind.PURGE && actions.canBoundPurges();
+        boolean sparesNew = removal.isConfirmed() && action.kind() == ClientAction.Kind.PURGE;
         if (action.takesMessages() && !sparesNew) {
             counts.addQueue(target.clientId(), target.messages(), target.dropped());
         }

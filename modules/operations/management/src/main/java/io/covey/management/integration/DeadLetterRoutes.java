@@ -16,7 +16,6 @@ import io.covey.api.confirm.Confirmation;
 import io.covey.api.confirm.Effect;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionFilter;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.SessionKind;
 import io.covey.deadletter.DeadLetter;
 import io.covey.deadletter.DeadLetterException;
@@ -286,8 +285,7 @@ public final class DeadLetterRoutes implements Routes {
 
     private Future<Purged> purgeAll(DeadLetterQueue queue, Removal removal) {
         Future<?> done;
-        if (removal.isConfirmed()
-                && broker.requireServing().state().members().formatVersion() >= FormatVersion.BOUNDED_PURGES) {
+        if (removal.isConfirmed()) {
             removal.keepAlive();
             long previewed = removal.previewed(Effect.DEAD_LETTERS);
             done = removal.survey(counts ->

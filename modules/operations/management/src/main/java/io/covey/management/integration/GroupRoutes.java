@@ -14,7 +14,6 @@ import io.covey.api.Missing;
 import io.covey.broker.declared.DeclaredGroup;
 import io.covey.broker.query.QueryPage;
 import io.covey.bucket.command.DeclaredGroupsQuery;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.config.Configuration;
 import io.covey.config.Key;
@@ -176,12 +175,6 @@ public final class GroupRoutes implements Routes {
         Map<String, String> changes = new TreeMap<>();
         request.values().forEach((key, value) -> changes.put(Declared.SECTION + "." + name + "." + key, value));
         checkIdentity(name, changes);
-        if (!changes.getOrDefault(Declared.HISTORY.named(name).name(), "0").matches("\\s*0*\\s*[a-z]*\\s*")
-                && broker.requireServing().state().members().formatVersion() < FormatVersion.GROUP_HISTORY) {
-            throw new ApiException(
-                    CONFLICT,
-                    "a history needs format version " + FormatVersion.GROUP_HISTORY + "; complete the upgrade");
-        }
         AuditLog.setWhat(reply.context(), "declares the group " + name);
         changeable
                 .check(changes, request.confirmation())

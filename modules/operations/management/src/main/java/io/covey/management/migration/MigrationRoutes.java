@@ -8,7 +8,6 @@ import io.covey.api.migration.MigrationApi.MigrationRequest;
 import io.covey.broker.Node;
 import io.covey.broker.migration.ImportBatch;
 import io.covey.broker.migration.ImportBatch.Outcome;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.management.audit.AuditLog;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
@@ -30,7 +29,6 @@ import java.util.stream.IntStream;
 
 /** The route {@code /api/v1/migration}. Confined to the management event loop. */
 public final class MigrationRoutes implements Routes {
-    private static final int CONFLICT = 409;
 
     private final Vertx vertx;
     private final RunningBroker broker;
@@ -56,10 +54,6 @@ public final class MigrationRoutes implements Routes {
 
     private void importItems(MigrationRequest request, Reply<Migrated> reply) {
         Node node = broker.requireServing();
-        if (node.state().members().formatVersion() < FormatVersion.IMPORTS) {
-            throw new ApiException(
-                    CONFLICT, "an import needs format version " + FormatVersion.IMPORTS + "; complete the upgrade");
-        }
         List<MigrationItem> items = request.body().items();
         check(items);
         MigrationItems converter =

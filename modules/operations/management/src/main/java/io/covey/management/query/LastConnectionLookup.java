@@ -4,7 +4,6 @@ import io.covey.broker.Node;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionFilter;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.seen.ConnectionFilter;
 import io.covey.management.http.ApiException;
 import io.vertx.core.Context;
@@ -24,11 +23,10 @@ public final class LastConnectionLookup {
     public static Future<Optional<Result.SessionSummary>> find(Node node, String clientId, Context loop) {
         SessionFilter named =
                 new SessionFilter("*", List.of(clientId), SessionFilter.ConnectionState.ANY, false, false, 0);
-        boolean hasRecords = node.state().members().formatVersion() >= FormatVersion.LAST_CONNECTIONS;
         Promise<Optional<Result.SessionSummary>> found = Promise.promise();
         node.command(
                 clientId,
-                new MaintenanceCommand.FindSessions(hasRecords ? named.with(ConnectionFilter.ALL) : named, "", 1),
+                new MaintenanceCommand.FindSessions(named.with(ConnectionFilter.ALL), "", 1),
                 result -> loop.runOnContext(back -> {
                     if (result instanceof Result.SessionList list) {
                         found.complete(list.first().stream().findFirst());

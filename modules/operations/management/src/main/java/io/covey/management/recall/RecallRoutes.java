@@ -14,7 +14,6 @@ import io.covey.broker.recall.RecallPort;
 import io.covey.broker.recall.RecallProgress;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.SessionSelection;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.recall.RecallCounts;
 import io.covey.bucket.model.recall.RecallSelector;
 import io.covey.bucket.recall.Recalls;
@@ -47,7 +46,6 @@ import org.jspecify.annotations.Nullable;
 /** The route that recalls queued and delayed messages. Confined to the management event loop. */
 public final class RecallRoutes implements Routes {
     private static final int NOT_FOUND = 404;
-    private static final int CONFLICT = 409;
     private static final int TOO_MANY_REQUESTS = 429;
 
     /** How often a running recall checks whether its caller has cancelled it. */
@@ -77,10 +75,6 @@ public final class RecallRoutes implements Routes {
         validate(target);
         Namespace namespace = TenantParameter.namespace(target.tenant());
         Node node = broker.requireServing();
-        if (node.state().members().formatVersion() < FormatVersion.RECALLS) {
-            throw new ApiException(
-                    CONFLICT, "a recall needs format version " + FormatVersion.RECALLS + "; complete the upgrade");
-        }
         Removal removal = new Removal(
                 reply,
                 request.confirmation(),

@@ -7,7 +7,6 @@ import io.covey.bucket.command.DelayedQuery;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionFilter;
 import io.covey.bucket.deadletter.DeniedQueue;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.tenant.SharedBacklog;
@@ -67,16 +66,13 @@ record TenantInventory(Node node, Namespace tenant, Scan scan) {
                         Namespace.tenantOf(group.filter()).equals(tenant.tenant())
                                 ? group.size().messages() + group.size().lent()
                                 : 0)));
-        if (node.state().members().formatVersion() >= FormatVersion.GROUP_HISTORY) {
-            parts.add(scan.forEach(
-                    after -> Page.<Long>read(
-                            answer -> node.tenantDeletion().countHistory(tenant.tenant(), answer::found)),
-                    messages -> {
-                        if (messages > 0) {
-                            counts.add(Effect.HISTORY, messages);
-                        }
-                    }));
-        }
+        parts.add(scan.forEach(
+                after -> Page.<Long>read(answer -> node.tenantDeletion().countHistory(tenant.tenant(), answer::found)),
+                messages -> {
+                    if (messages > 0) {
+                        counts.add(Effect.HISTORY, messages);
+                    }
+                }));
         return Future.all(parts);
     }
 

@@ -17,7 +17,6 @@ import io.covey.broker.delayed.DelayedPort.Cancelled;
 import io.covey.broker.query.QueryPage;
 import io.covey.bucket.command.DelayedQuery;
 import io.covey.bucket.command.DelayedQuery.Item;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.management.confirm.Counts;
 import io.covey.management.confirm.Page;
 import io.covey.management.confirm.Removal;
@@ -45,7 +44,6 @@ import java.util.function.Predicate;
 public final class DelayedRoutes implements Routes {
     private static final int NOT_FOUND = 404;
 
-    private static final int CONFLICT = 409;
     private static final String UNKNOWN = "no delayed message has this id; it may have been published";
 
     private final Vertx vertx;
@@ -104,12 +102,6 @@ public final class DelayedRoutes implements Routes {
         return result.future();
     }
 
-    private void requireFormat(int version, String feature) {
-        if (broker.requireServing().state().members().formatVersion() < version) {
-            throw new ApiException(CONFLICT, feature + " needs format version " + version + "; complete the upgrade");
-        }
-    }
-
     private Future<QueryPage<Item>> read(DelayedQuery query, Predicate<Item> wanted, String after, int max) {
         return call(done -> port().list(query, wanted, after, max, done));
     }
@@ -153,7 +145,6 @@ public final class DelayedRoutes implements Routes {
 
     private void show(DelayedRead request, Reply<DelayedContent> reply) {
         DelayedPort.Id id = id("id", request.id());
-        requireFormat(FormatVersion.BOUNDED_PURGES, "reading a delayed message");
         long now = broker.clusterMillis();
         this.<QueryPage<Message>>call(done -> port().read(id, done))
                 .map(found -> {

@@ -21,7 +21,7 @@ record QueueSubmitter(Node node) implements QueueSpill.Submitter {
     }
 
     @Override
-    public boolean announce(List<Shortage> shortages) {
-        return node.shortages(shortages);
+    public void announce(List<Shortage> shortages) {
+        node.shortages(shortages);
     }
 }

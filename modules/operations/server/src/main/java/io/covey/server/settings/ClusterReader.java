@@ -91,12 +91,9 @@ public final class ClusterReader {
 
     /** Returns the configured backup count, or the one with which this node would form a new cluster. */
     static int backupCount(Configuration configuration) {
-        if (!isBackupCountAutomatic(configuration)) {
-            return Integer.parseInt(configuration.get(ClusterKeys.BACKUP_COUNT));
-        }
-        return formatLimit(configuration) < FormatVersion.MAJORITY_WRITES
-                ? BackupCount.OF_RELEASE_0_5
-                : BackupCount.OF_NEW_CLUSTER;
+        return isBackupCountAutomatic(configuration)
+                ? BackupCount.OF_NEW_CLUSTER
+                : Integer.parseInt(configuration.get(ClusterKeys.BACKUP_COUNT));
     }
 
     /** Returns the newest format version that this node may write. It applies to a standalone node too. */

@@ -148,8 +148,7 @@ public final class LimitReader {
     private static DelayedSettings delayed(Configuration configuration) {
         return new DelayedSettings(
                 configuration.get(DelayedPublishKeys.ENABLED),
-                configuration.get(DelayedPublishKeys.PARTITION_MESSAGES),
-                configuration.seconds(DelayedPublishKeys.RETRY_TIMEOUT));
+                configuration.get(DelayedPublishKeys.PARTITION_MESSAGES));
     }
 
     /**

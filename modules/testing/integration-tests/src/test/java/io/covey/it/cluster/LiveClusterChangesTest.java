@@ -82,7 +82,7 @@ class LiveClusterChangesTest {
                 NumberedTraffic traffic = new NumberedTraffic()) {
             cluster.startBy(node -> List.of("bash", "-c", WITH_FILE, file(node).toString()));
             for (int node = 0; node < NODES; node++) {
-                write(node, "14", OLD, "");
+                write(node, String.valueOf(FormatVersion.OLDEST), OLD, "");
                 cluster.launch(node);
             }
             for (int node = 0; node < NODES; node++) {
@@ -93,7 +93,8 @@ class LiveClusterChangesTest {
 
             for (int node = 0; node < NODES; node++) {
                 Waiting.until(
-                        "the version stays until the last node allows more", () -> hasFormat(cluster.node(0), 14));
+                        "the version stays until the last node allows more",
+                        () -> hasFormat(cluster.node(0), FormatVersion.OLDEST));
                 change(cluster, node, "auto", NEW, OLD);
                 traffic.awaitProgress(100);
             }

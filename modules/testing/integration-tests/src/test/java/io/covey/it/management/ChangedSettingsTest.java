@@ -17,10 +17,6 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -209,21 +205,5 @@ class ChangedSettingsTest {
         return IntStream.range(0, outcomes.size())
                 .mapToObj(i -> outcomes.getJsonObject(i).getString("status"))
                 .toList();
-    }
-
-    @Test
-    void aRecallIsRejectedBeforeTheUpgradeIsComplete() throws Exception {
-        NodeProcess held = start("format-14", "cluster.format-version=14");
-        HttpRequest.Builder recall = HttpRequest.newBuilder(
-                        URI.create("http://127.0.0.1:" + held.managementPort() + "/api/v1/recall?id=1"))
-                .POST(HttpRequest.BodyPublishers.noBody());
-        try (HttpClient client = HttpClient.newHttpClient()) {
-            HttpResponse<String> response =
-                    client.send(held.authorized(recall).build(), HttpResponse.BodyHandlers.ofString());
-            assertThat(response.statusCode()).isEqualTo(409);
-            assertThat(response.body()).contains("a recall needs format version 15");
-        } finally {
-            held.kill();
-        }
     }
 }

@@ -22,13 +22,6 @@ class PreviousReleaseUpgradeTest {
         assertThat(upgrade("previous")).contains("becomes TO", "becomes FROM", "tenant acme", "all promises kept");
     }
 
-    @Test
-    void theStepsOfTheChangelogKeepAClusterWorking() throws Exception {
-        String commit = Files.readString(new Release("0.5.0").file("commit")).strip();
-
-        assertThat(upgrade(commit, "--steps")).contains("second restart", "steps: ", "all promises kept");
-    }
-
     private static String upgrade(String... arguments) throws Exception {
         ExternalTools.require("git", "mvn");
         ExternalTools.missing(Files.exists(Release.ROOT.resolve(".git")) ? null : "the Git history is missing");

@@ -18,6 +18,9 @@ public record Release(String version) {
     static final Path FIXTURES = ROOT.resolve("modules/testing/integration-tests/src/test/resources/released");
     static final Path KEYS = ROOT.resolve("modules/node/config/src/test/resources/released-keys.tsv");
 
+    /** The release with the fixtures {@code held-*}, which it has written with {@code cluster.format-version: 14}. */
+    public static final Release HELD = new Release("0.6.0");
+
     /** The Packet Identifier of the stored QoS 2 publishes that await PUBREL. */
     public static final int UNRELEASED_ID = 777;
 

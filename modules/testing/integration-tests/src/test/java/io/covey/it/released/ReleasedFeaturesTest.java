@@ -23,6 +23,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,7 +69,16 @@ class ReleasedFeaturesTest {
     @ParameterizedTest
     @MethodSource("withFeatures")
     void featuresAreIntactAndNewMessagesFollowTheBacklog(Release release) throws Exception {
-        nodes.startWithFeatures(release.unpack("features.tar.xz", directory));
+        assertFeatures(release, "features.tar.xz");
+    }
+
+    @Test
+    void featuresThatWereHeldAtFormat14AreIntact() throws Exception {
+        assertFeatures(Release.HELD, "held-features.tar.xz");
+    }
+
+    private void assertFeatures(Release release, String archive) throws Exception {
+        nodes.startWithFeatures(release.unpack(archive, directory));
         publish("long/1", 12_000);
         publish("short/1", 300);
         nodes.kill();

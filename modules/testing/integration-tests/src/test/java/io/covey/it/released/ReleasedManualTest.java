@@ -20,10 +20,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each configuration in the manual of 0.5.0 passes {@code covey check}, or fails with an error that names its step. */
+/** Each configuration in the manual of 0.6.0 passes {@code covey check}, or fails with an error that names its step. */
 @Tag("search")
 class ReleasedManualTest {
-    private static final Release RELEASE = new Release("0.5.0");
+    private static final Release RELEASE = new Release("0.6.0");
     private static final Pattern HERE_DOCUMENT = Pattern.compile("(?ms)covey\\w*\\.yaml <<'EOF'\n(.*?)^EOF$");
     private static final Pattern FILE = Pattern.compile("([\\w-]*file): [^\\s,}]+");
 
@@ -73,7 +73,7 @@ class ReleasedManualTest {
 
         assertThat(examples).hasSizeGreaterThan(45);
         assertThat(errors).containsOnlyKeys("upgrading.md 1");
-        assertThat(errors.get("upgrading.md 1")).contains("From Covey 0.5, first set it to auto and reload");
+        assertThat(errors.get("upgrading.md 1")).contains("first set it to auto on the nodes with Covey 0.6");
     }
 
     /** Returns the YAML of the tutorials and guides, by the name of the page and a number. */

@@ -43,9 +43,6 @@ public abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
         /** Returns whether a power cut may have lost a change that was made at this time and never confirmed. */
         boolean mayHaveLostChangeAt(long micros);
 
-        /** Returns whether all nodes use the newest format version. */
-        boolean isUpgraded();
-
         /** Adds a client's action to the trace. */
         void traceClient(String clientId, String action);
 

@@ -48,7 +48,7 @@ public final class SimulatedLastSeen implements SimulatedFeature {
 
         @Override
         protected void connected(boolean sessionPresent) {
-            visitsLeft = nodes.isUpgraded() ? visitsLeft - 1 : Math.max(1, visitsLeft);
+            visitsLeft--;
             long sentMicros = connectSentMicros();
             acceptedAtMillis = nodes.clusterMillisAt(peer());
             events.after(events.between(0, 4_000_000), () -> {

@@ -4,7 +4,6 @@ import io.covey.broker.Node;
 import io.covey.broker.recall.RecallPort;
 import io.covey.broker.recall.RecallProgress;
 import io.covey.bucket.command.SessionSelection;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.recall.RecallSelector;
 import io.covey.testkit.client.SimulatedBroadcasts.Notice;
 import io.covey.testkit.time.EventQueue;
@@ -47,7 +46,7 @@ final class SimulatedRecalls {
             if (stopped) {
                 return;
             }
-            if (node != null && !notices.isEmpty() && node.state().members().formatVersion() >= FormatVersion.RECALLS) {
+            if (node != null && !notices.isEmpty()) {
                 recall(node, notices.get((int)
                         events.between(Math.max(0, notices.size() - RECENT_NOTICES), notices.size() - 1)));
             }

@@ -41,11 +41,6 @@ final class SimulatedWillClient extends SimulatedClient {
     private @Nullable SimulatedProcess renouncedTo;
     private long strayUntilMicros;
 
-    /** Like {@link #strayUntilMicros}, for the CONNECTs of the previous format, which a later connection does not fence. */
-    private long unfencedUntilMicros;
-
-    private boolean isFenced;
-
     SimulatedWillClient(Environment world, String id) {
         super(world, id, false);
         this.topic = "w/" + id;
@@ -54,7 +49,6 @@ final class SimulatedWillClient extends SimulatedClient {
     @Override
     protected SessionOptions sessionOptions() {
         boolean v5 = version.isV5();
-        isFenced = nodes.isUpgraded();
         boolean clean = events.chance(0.5);
         long delay = v5 ? DELAYS_SECONDS[(int) events.between(0, DELAYS_SECONDS.length - 1)] : 0;
         long expiry =
@@ -95,7 +89,7 @@ final class SimulatedWillClient extends SimulatedClient {
                         .decide(waiting, ExpectedOutcome.DISCARDED, "the session was resumed within the will delay");
             }
         }
-        strayUntilMicros = unfencedUntilMicros; // [per-client ordering]
+        strayUntilMicros = 0; // [per-client ordering]
         keepAlive();
         endSometime(current);
     }
@@ -151,7 +145,6 @@ final class SimulatedWillClient extends SimulatedClient {
         if (!wasConnected) {
             // A node may have processed this CONNECT, or may still do so.
             strayUntilMicros = events.nowMicros() + STRAY_CONNECT_MICROS;
-            unfencedUntilMicros = isFenced ? unfencedUntilMicros : strayUntilMicros;
             current = null;
             return;
         }

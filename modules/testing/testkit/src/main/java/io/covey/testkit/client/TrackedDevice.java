@@ -27,7 +27,6 @@ final class TrackedDevice extends SimulatedClient {
     private int cleanStarts;
     private boolean startsClean;
     private boolean subscribed;
-    private boolean mayBeClearedLate;
     private boolean visiting;
 
     TrackedDevice(Environment world, String id, List<String> filters) {
@@ -40,9 +39,9 @@ final class TrackedDevice extends SimulatedClient {
         return cleanStarts;
     }
 
-    /** Returns false while it is uncertain. Before format 15, it stays so after a Clean Start that may be applied late. */
+    /** Returns false while it is uncertain. */
     boolean isSubscribedTo(String topic) {
-        return subscribed && !mayBeClearedLate && filters.contains(topic);
+        return subscribed && filters.contains(topic);
     }
 
     boolean hasSeen(String messageId) {
@@ -59,7 +58,6 @@ final class TrackedDevice extends SimulatedClient {
         startsClean = false;
         cleanStarts += clean ? 1 : 0;
         subscribed &= !clean;
-        mayBeClearedLate |= clean && !nodes.isUpgraded();
         return new SessionOptions(clean, NEVER_EXPIRES, null);
     }
 

@@ -11,7 +11,7 @@ import io.covey.testkit.client.SimulatedTenants;
 import java.util.List;
 
 /** Allows everything, except that a client does not receive what the run has revoked: all topics, or some. */
-record RevocablePermissions(History history, String clientId, boolean hasGroupRule) implements Permissions {
+record RevocablePermissions(History history, String clientId) implements Permissions {
     @Override
     public boolean mayPublish(String topic, QoS qos, boolean retain) {
         return true;
@@ -41,15 +41,13 @@ record RevocablePermissions(History history, String clientId, boolean hasGroupRu
     /** Without a rule, each SUBSCRIBE checks the group's owner first. All simulated clients are the same user. */
     @Override
     public boolean mayJoinForeign(String group, QoS qos) {
-        return hasGroupRule;
+        return false;
     }
 
     /**
      * Returns a client's permissions. Only some clients get an ACL, so that the path without one is covered too.
-     *
-     * @param isUpgraded whether groups from before their owners exist, whose new workers need a rule as an upgrade step
      */
-    static Permissions of(History history, Connect connect, boolean isUpgraded) {
+    static Permissions of(History history, Connect connect) {
         String clientId = connect.clientId();
         if (connect.userName() != null) {
             return new IsolatedPermissions(
@@ -59,7 +57,7 @@ record RevocablePermissions(History history, String clientId, boolean hasGroupRu
                             : Namespace.of(connect.userName()));
         }
         return history.isGroupMember(clientId) || history.acl().appliesTo(clientId)
-                ? new RevocablePermissions(history, clientId, isUpgraded)
+                ? new RevocablePermissions(history, clientId)
                 : ALL;
     }
 }

@@ -12,7 +12,6 @@ import io.covey.bucket.batch.BatchResult;
 import io.covey.bucket.batch.ReplicationStep;
 import io.covey.bucket.batch.SyncNeed;
 import io.covey.bucket.model.BucketVersion;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.control.NodeState;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -267,9 +266,7 @@ final class SimulatedGateway implements BucketGateway {
     private ApplyContext applyContext(GridMember owner, int partition, Bucket bucket) {
         List<Long> holders = owner.table().of(partition);
         varyDormancy(owner, bucket);
-        boolean present = holders.size()
-                        > (owner.format() < FormatVersion.MAJORITY_WRITES ? grid.backups() : grid.backupsRequired())
-                && owner.view.containsAll(holders);
+        boolean present = holders.size() > grid.backupsRequired() && owner.view.containsAll(holders);
         long now = events.nowMillis();
         NodeState state = owner.node().state();
         long term =

@@ -256,8 +256,8 @@ public final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient
                 shard -> new SimulatedGateway(
                         events, network, grid, member, process, this::clusterMillis, bugInjector, calls, spill),
                 link(process),
-                (connect, address, answer) -> answer.accept(AuthenticationStep.success(RevocablePermissions.of(
-                        history, connect, grid.releases().startsBefore(FormatVersion.OWNERS)))),
+                (connect, address, answer) ->
+                        answer.accept(AuthenticationStep.success(RevocablePermissions.of(history, connect))),
                 new TracedEvents(what -> trace(process.host(), what)),
                 lifecycle(member, process));
         addOns.put(node, addOn.attach(node));
@@ -585,7 +585,6 @@ public final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient
     }
 
     /** Returns whether all nodes use the newest format version. */
-    @Override
     public boolean isUpgraded() {
         return grid.alive().stream().allMatch(member -> member.format() == FormatVersion.NEWEST);
     }

@@ -43,15 +43,14 @@ public final class SimulatedReleases {
     }
 
     /**
-     * Returns the format version at which the run of a seed starts. A quarter of the seeds start at the oldest one, or at that of
+     * Returns the format version at which the run of a seed starts. A quarter of the seeds start at that of
      * the previous release.
      */
     public static int initialFormat(long seed, Tampering tampering) {
         boolean mixed = tampering == Tampering.NONE
                 ? Math.floorMod(seed, 4) == 3
                 : tampering == Tampering.ABSENT_RELEASE_IGNORED;
-        boolean isPrevious = tampering == Tampering.NONE && Math.floorMod(seed, 8) == 7;
-        return isPrevious ? FormatVersion.RELEASED : mixed ? FormatVersion.OLDEST : FormatVersion.NEWEST;
+        return mixed ? FormatVersion.OLDEST : FormatVersion.NEWEST;
     }
 
     /** Returns the first seed that upgrades from a format version. */
@@ -141,10 +140,5 @@ public final class SimulatedReleases {
             throw new History.InvariantViolated("host " + member.process.host()
                     + " has a bucket in a format that the release of another host cannot read");
         }
-    }
-
-    /** Returns whether the cluster has started at an older format version than this. */
-    boolean startsBefore(int version) {
-        return initialVersion < version;
     }
 }

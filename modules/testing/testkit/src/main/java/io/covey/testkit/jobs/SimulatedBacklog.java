@@ -8,7 +8,6 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionSelection;
 import io.covey.bucket.deadletter.DeadLetterBudget;
 import io.covey.bucket.loan.GroupDeadLetter;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.protocol.QoS;
@@ -79,9 +78,9 @@ public final class SimulatedBacklog implements SimulatedFeature, DeadLetterBudge
     }
 
     private void publish() {
-        Node node = serving;
-        boolean keepsBacklogs = node != null && node.state().members().formatVersion() >= FormatVersion.DEAD_LETTERS;
-        for (long i = events.between(1, 8); i > 0 && keepsBacklogs && publisher.transmissions.size() < JOBS_MAX; i--) {
+        for (long i = events.between(1, 8);
+                i > 0 && serving != null && publisher.transmissions.size() < JOBS_MAX;
+                i--) {
             publisher.publish(Outcome.DONE);
         }
         events.after(events.between(0, 600_000), calm ? this::poll : this::publish);

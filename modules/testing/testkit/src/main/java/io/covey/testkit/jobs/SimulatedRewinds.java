@@ -173,7 +173,7 @@ public final class SimulatedRewinds implements SimulatedFeature {
         boolean isRewound = status.rewind().id() == lastId && !status.isUnfinished() && owed.isEmpty();
         boolean isDrained = isRewound && calm && publisher.isIdle() && group.backlog() == 0;
         switch (phase) {
-            case DECLARING -> { // a cluster with an earlier format has no history
+            case DECLARING -> {
                 if (calm) {
                     deleteHistory();
                 } else if (hasHistory) {

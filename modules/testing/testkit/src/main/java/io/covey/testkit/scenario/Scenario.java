@@ -157,7 +157,6 @@ public record Scenario(
     /** Returns three or four hosts with three replicas, without faults of their own. */
     public Scenario forPair(EventPair.Operation operation) {
         boolean grows = operation == EventPair.Operation.JOIN;
-        // At the previous format version, a write needs all three replicas.
         boolean needsSpare = operation == EventPair.Operation.UPGRADE || operation == EventPair.Operation.DRAIN;
         int hostCount = grows || needsSpare ? 4 : 3;
         Set<Feature> kept = EnumSet.noneOf(Feature.class);

@@ -31,7 +31,7 @@ class SimulatedReleasesTest {
 
     @Test
     void atMostOneFormatVersionIsUnreleased() {
-        assertThat(FormatVersion.NEWEST - FormatVersion.RELEASED)
+        assertThat(FormatVersion.NEWEST - FormatVersion.OLDEST)
                 .as("format versions since the previous release; all changes of a release share one")
                 .isBetween(0, 1);
     }

@@ -6,7 +6,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The criteria of a search on clients' last connections. Needs {@code FormatVersion.LAST_CONNECTIONS}.
+ * The criteria of a search on clients' last connections.
  *
  * @param user a pattern in which {@code *} matches any characters. A user with a backslash always matches, because only
  *     the caller can remove the escapes of a certificate's subject

@@ -206,7 +206,6 @@ export default {
   'mqtt.copy-per-subscription-clients': '每个匹配的订阅各收到一份消息副本的 MQTT 5 客户端 ID（* 匹配任意字符）；默认值匹配 Node-RED 生成的 ID',
   'mqtt.delayed.enabled': '发往 $delayed/SECONDS/TOPIC 的消息是否在该延迟之后发布到 TOPIC；为 false 时这些是普通主题；参见 docs/guides/integrate/delayed-publish.md',
   'mqtt.delayed.partition-messages': '一个分区中延迟消息的最大数量；同一发布者的延迟消息都在同一分区',
-  'mqtt.delayed.retry-timeout': '仅在集群的格式版本低于 15 时有效：延迟消息到期后，若被已满的队列或保留消息上限拒绝，继续重试多久',
   'groups.*.filter': '主题过滤器；组为 $share/NAME/FILTER 的成员收集匹配的 QoS 1 和 2 消息；参见 docs/guides/integrate/declared-groups.md',
   'groups.*.share': '成员订阅时使用的共享名称；默认：组名',
   'groups.*.tenant': '组成员所属的租户；过滤器位于其命名空间中',
