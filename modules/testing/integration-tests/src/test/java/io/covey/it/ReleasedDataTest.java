@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.it.released.FixtureNodes;
 import io.covey.it.released.Release;
+import io.covey.testkit.LoopbackPorts;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -82,16 +83,14 @@ public class ReleasedDataTest {
         String identity = Files.readString(data.resolve("covey.node"));
         assertThat(identity).startsWith("covey-storage 14");
 
-        assertThat(CoveyCommand.run(
-                        2,
-                        "",
-                        List.of(
-                                "start",
-                                "--config=/dev/null",
-                                "--set=node.name=n0",
-                                "--set=storage.directory=" + data,
-                                "--set=cluster.format-version=14")))
-                .contains("cluster.format-version: '14'", "remove this key");
+        int[] ports = LoopbackPorts.free(2);
+        NodeProcess held = NodeProcess.start("n0", ports[0], ports[1], data, List.of("cluster.format-version=14"));
+        try {
+            assertThat(held.awaitEnd()).isEqualTo(2);
+        } finally {
+            held.kill();
+        }
+        assertThat(held.log()).contains("cluster.format-version: '14'", "remove this key");
         assertThat(data.resolve("covey.node")).hasContent(identity);
 
         nodes.start(data);
