@@ -64,6 +64,8 @@ final class ShardInbox {
             consumers.granted(loans.grants());
         } else if (message instanceof ShardMessage.QueueLoaded loaded) {
             hints.queueLoaded(loaded);
+        } else if (message instanceof ShardMessage.Recalled recalled) {
+            hints.recalled(recalled);
         } else if (message instanceof ShardMessage.Publishes publishes) {
             incoming.arrived(publishes);
         } else if (message instanceof ShardMessage.PublishesReceived received) {

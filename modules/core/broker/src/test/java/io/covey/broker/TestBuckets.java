@@ -264,7 +264,7 @@ public final class TestBuckets {
         for (int partition = 0; partition < count(); partition++) {
             Bucket bucket = sameCount ? source.copy(partition) : change.merge(partition, fragments.get(partition));
             if (sameCount) {
-                change.discardFinishedRecords(partition, bucket);
+                change.resume(partition, bucket);
             }
             restore(partition, bucket.serialize().toByteArray());
         }

@@ -511,10 +511,15 @@ public final class Bucket {
      * from before or after the upgrade.
      */
     public boolean upgrade() {
-        if (format >= FormatVersion.OLDEST) {
+        return upgradeTo(FormatVersion.OLDEST);
+    }
+
+    /** Like {@link #upgrade}, for a bucket that no replica of an older format continues, such as one from a backup file. */
+    public boolean upgradeTo(int newer) {
+        if (format >= newer) {
             return false;
         }
-        format = FormatVersion.OLDEST;
+        format = newer;
         state.setFormat(format);
         return true;
     }
@@ -557,6 +562,7 @@ public final class Bucket {
         // A change of the partition count may have multiplied the epochs beyond the time.
         sessions.skipEpochsTo(Math.max(unused, sessions.lastEpoch() + EPOCH_SKIP_MIN));
         copy.owner = owner + unused;
+        sessions.doubtAllQos2States(timeMillis());
         return copy;
     }
 

@@ -163,7 +163,7 @@ public final class BucketState {
         imports = new Imports(memoryAccount, sessions, connections, retained, delayed);
         sliced = new SlicedSearch(sessions, maintenance, retained, delayed, outbox, groups.current());
         ranked = new RankedSearch(sessions, maintenance, index, groups, retained, sliced);
-        recalls = new Recalls(memoryAccount, sessions, delayed, outbox);
+        recalls = new Recalls(memoryAccount, spillIndex, sessions, current, delayed, outbox);
         spiller = new QueueSpiller(memoryAccount, spillIndex, sessions, groups, eviction, recalls);
         sinks = new SinkQueues(memoryAccount, sessions, appendOrigins);
         readers = new ReceiptReaders(memoryAccount, index, sessions, groups);
@@ -328,6 +328,7 @@ public final class BucketState {
 
             case RECEIVE_QOS2 -> receiveQos2((Command.ReceiveQos2) command, nowMillis);
             case RELEASE_QOS2 -> connections.release((Command.ReleaseQos2) command);
+            case RECORD_FREE_IDS -> connections.recordFreeIds((Command.RecordFreeIds) command);
             case ADVANCE_WATERMARK -> advanceWatermark((Command.AdvanceWatermark) command, nowMillis);
             case STORE_RETAINED -> retained.retain((Command.StoreRetained) command, nowMillis);
             case DELETE_RETAINED -> retained.delete((Command.DeleteRetained) command);
@@ -510,7 +511,8 @@ public final class BucketState {
         checkPublishers(nowMillis);
         messageIds.expire(nowMillis, TICK_RECORDS_MAX);
         responseLocks.expire(nowMillis);
-        recalls.expire(nowMillis);
+        // The connections fetch at their next reconciliation.
+        recalls.expire(nowMillis, durable -> spiller.dispatch(durable, nowMillis, new ArrayList<>()));
         return new Result.TickResult(outbox.oldest());
     }
 

@@ -27,7 +27,7 @@ import java.util.function.BiConsumer;
 /**
  * Converts the buckets of a backup to another partition count, with one bucket in memory at a time. The caller passes
  * every bucket to {@link #scan}, then a fresh copy of each to {@link #split}, and then the fragments of each new
- * partition to {@link #merge}. If the count stays, {@link #discardFinishedRecords} replaces the last two steps.
+ * partition to {@link #merge}. If the count stays, {@link #resume} replaces the last two steps.
  *
  * <p>Queues keep their sequence numbers, and with them their Packet Identifiers and sink positions. Connected sessions
  * stay connected until the first start removes the earlier nodes, as after any restore.
@@ -92,18 +92,23 @@ public final class Redistribution {
                 change.after());
     }
 
-    /** Returns whether {@link #discardFinishedRecords} has any work in this bucket. */
-    public static boolean hasDeduplicationRecords(Bucket bucket) {
-        return !bucket.state().appendOrigins().isEmpty()
+    /** Returns whether {@link #resume} has any work in this bucket. */
+    public static boolean changesOnResume(Bucket bucket) {
+        return bucket.state().sessions().size() > 0
+                || !bucket.state().appendOrigins().isEmpty()
                 || !bucket.state().retainOrigins().isEmpty()
                 || !bucket.state().messageIds().isEmpty()
                 || !bucket.state().groups().current().isEmpty();
     }
 
-    /** Keeps only the deduplication records of publishes that their sources may retry. */
-    public void discardFinishedRecords(int partition, Bucket bucket) {
+    /**
+     * Prepares a bucket for clients that may have continued since the backup. It keeps only the deduplication records of
+     * publishes that their sources may retry, and no longer trusts the QoS 2 state of its sessions.
+     */
+    public void resume(int partition, Bucket bucket) {
         BucketState state = bucket.state();
         takeRecords(partition, state);
+        state.sessions().doubtAllQos2States(state.timeMillis());
         inFlight.giveTo(partition, state.appendOrigins(), state.retainOrigins(), state.timeMillis());
     }
 
@@ -115,6 +120,7 @@ public final class Redistribution {
     public void split(int partition, Bucket bucket, BiConsumer<Integer, SplicedBytes> fragments) {
         BucketState state = bucket.state();
         takeRecords(partition, state);
+        state.sessions().doubtAllQos2States(state.timeMillis());
         SessionRedistribution.wakeAll(state.sessions());
         ChunkRouter.renameRuns(partition, state.spillIndex(), state.sessions().audiences());
         state.eventLog().measureBacklog(state.timeMillis());

@@ -88,7 +88,7 @@ final class SyncRules {
 
     private static boolean changesQos2State(Command command) {
         return switch (command.type()) {
-            case RECEIVE_QOS2, RELEASE_QOS2 -> true;
+            case RECEIVE_QOS2, RELEASE_QOS2, RECORD_FREE_IDS -> true;
             case ACKNOWLEDGE -> ((Command.Acknowledge) command).received().length > 0;
             case SETTLE_LOANS ->
                 ((GroupCommand.Settle) command).reports().stream().anyMatch(report -> report.transferred().length > 0);

@@ -85,7 +85,7 @@ public final class PartitionedBuckets {
     private List<Bucket> pruned(Redistribution redistribution) {
         List<Bucket> states = IntStream.range(0, count()).mapToObj(this::copy).toList();
         for (int partition = 0; partition < count(); partition++) {
-            redistribution.discardFinishedRecords(partition, states.get(partition));
+            redistribution.resume(partition, states.get(partition));
         }
         return states;
     }

@@ -184,6 +184,11 @@ public class RecordingEffects implements ConnectionEffects, PacketOutput, Publis
     }
 
     @Override
+    public void recordFreeIds(long belowSequence) {
+        throw new AssertionError("no session of these tests has stale Packet Identifiers");
+    }
+
+    @Override
     public void withhold(
             long checkedBelow, long[] denied, int heldMessages, long heldBytes, boolean recheck, long acl) {
         throw new AssertionError("withholding needs a bucket");

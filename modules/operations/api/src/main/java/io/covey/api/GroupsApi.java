@@ -146,7 +146,7 @@ public final class GroupsApi {
             @OneOf({"running", "complete", "cancelled"}) String state,
             Instant requestedAt,
 
-            @Doc("the messages that were counted before it started")
+            @Doc("the messages that were counted before it started, or those that it has found so far if they are more")
             long expected,
 
             @Doc(

@@ -76,9 +76,9 @@ public final class SessionsApi {
             .id("postRecall")
             .summary("Recall queued and delayed messages by their message id or a Topic Filter")
             .description(
-                    "Removes the selected messages that persistent sessions have not been sent yet. The other messages keep their order. id or filter is required.")
+                    "Removes the selected messages that persistent sessions and groups have not sent yet. The other messages keep their order. id or filter is required.")
             .error(404, "No session has the clientId")
-            .error(409, "match may be meant as a client id")
+            .error(409, "withSent needs a newer format version, or match may be meant as a client id")
             .error(412, Confirmation.OUTDATED)
             .error(429, "A partition has too many unfinished recalls")
             .build(RecallRequest.class, RecallResult.class);
@@ -366,15 +366,24 @@ public final class SessionsApi {
             @JsonUnwrapped Confirmation confirmation,
 
             @Doc("also recall the selected messages that were published after the dry run") @Default("false")
-            boolean withNewMessages) {}
+            boolean withNewMessages,
+
+            @Doc("also remove the messages that were already sent, so that they are not redelivered") @Default("false")
+            boolean withSent) {}
 
     /** The response of {@link #RECALL}. A message counts once for each session that has it. */
     public record RecallResult(
             @Doc("the queued and delayed messages that this request has removed; 0 in a dry run")
             long recalled,
 
-            @Doc("the selected messages that were already sent and are not acknowledged yet; they stay")
+            @Doc(
+                    "the selected messages that were already sent and are not acknowledged yet; without withSent, they stay")
             long sent,
+
+            @Doc("the clients that may have those messages") List<String> sentTo,
+
+            @Doc("false if sentTo omits clients, because there are more than 100,000 or the format version is 15")
+            boolean sentToComplete,
 
             @Doc("the selected messages that stay, because they were published after the dry run")
             long newer,
@@ -383,7 +392,7 @@ public final class SessionsApi {
             long delayedKept,
 
             @Doc(
-                    "the selected messages that stay, because they are just being published or moved, are deferred for a tenant, or the memory is full; repeat the recall")
+                    "the selected messages that stay, because they are just being published or moved, or are deferred for a tenant; repeat the recall")
             long skipped,
 
             @Doc("absent while effect.next continues the recall") @OmitIfNull @Nullable

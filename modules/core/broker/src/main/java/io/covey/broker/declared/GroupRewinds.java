@@ -6,6 +6,7 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeclarationCommand;
 import io.covey.bucket.command.GroupQueuesQuery;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.SharedStrategy;
 import io.covey.bucket.rewind.HistoryRange;
@@ -58,28 +59,28 @@ public final class GroupRewinds {
 
     /** Counts the messages that a rewind would deliver.  */
     public void count(String filter, HistoryRange range, BooleanSupplier cancelled, Consumer<Count> done) {
-        loop.submit(() -> {
-            // Counts of different nodes meet in one bucket.
-            long id = SharedStrategy.weight(state.node(), ++lastCount) | Long.MIN_VALUE;
-            List<Count> counts = new ArrayList<>();
-            for (int part = 0; part < GroupQueuesQuery.QUEUES_MAX; part++) {
-                poll(
-                        new DeclarationCommand.CountHistory(QueueName.ofGroup(filter, part), id, range),
-                        cancelled,
-                        count -> {
-                            counts.add(count);
-                            if (counts.size() == GroupQueuesQuery.QUEUES_MAX) {
-                                done.accept(new Count(
-                                        Collections.max(counts.stream()
-                                                .map(Count::outcome)
-                                                .toList()),
-                                        counts.stream()
-                                                .mapToLong(Count::messages)
-                                                .sum()));
-                            }
-                        });
-            }
-        });
+        // Counts of different nodes meet in one bucket.
+        loop.submit(() -> count(
+                filter, SharedStrategy.weight(state.node(), ++lastCount) | Long.MIN_VALUE, range, cancelled, done));
+    }
+
+    /** Counts the messages of a rewind that has started. The cluster must have {@link FormatVersion#COUNTED_REWINDS}. */
+    public void countStarted(String filter, Rewind rewind, BooleanSupplier cancelled, Consumer<Count> done) {
+        loop.submit(() -> count(filter, rewind.id(), rewind.range(), cancelled, done));
+    }
+
+    private void count(String filter, long id, HistoryRange range, BooleanSupplier cancelled, Consumer<Count> done) {
+        List<Count> counts = new ArrayList<>();
+        for (int part = 0; part < GroupQueuesQuery.QUEUES_MAX; part++) {
+            poll(new DeclarationCommand.CountHistory(QueueName.ofGroup(filter, part), id, range), cancelled, count -> {
+                counts.add(count);
+                if (counts.size() == GroupQueuesQuery.QUEUES_MAX) {
+                    done.accept(new Count(
+                            Collections.max(counts.stream().map(Count::outcome).toList()),
+                            counts.stream().mapToLong(Count::messages).sum()));
+                }
+            });
+        }
     }
 
     private void poll(DeclarationCommand.CountHistory command, BooleanSupplier cancelled, Consumer<Count> done) {

@@ -83,6 +83,14 @@ public final class HintRouter {
         }
     }
 
+    /** Makes a consumer skip recalled messages. */
+    public void recalled(ShardMessage.Recalled recalled) {
+        QueueConsumer.Session connection = registry.current(recalled.clientId());
+        if (connection != null && connection.epoch() == recalled.epoch()) {
+            connection.consumer().skip(recalled.sequences());
+        }
+    }
+
     /** Makes a consumer fetch the messages that were loaded from disk for it. */
     public void queueLoaded(ShardMessage.QueueLoaded loaded) {
         QueueConsumer.Session connection = registry.current(loaded.clientId());

@@ -3,6 +3,7 @@ package io.covey.broker.delivery;
 import io.covey.broker.registry.SessionHandle;
 import io.covey.bucket.model.DeliveryWait;
 import io.covey.protocol.Delivery;
+import java.util.List;
 
 /** A connection as the consumer of its session's queue. */
 public interface QueueConsumer {
@@ -28,6 +29,9 @@ public interface QueueConsumer {
 
     /** Fetches the messages that the bucket has dispatched but that have not arrived. */
     void fetchMissing();
+
+    /** Skips these recalled messages, as far as they have not been sent. */
+    void skip(List<Long> sequences);
 
     /** Records why a stored message is not dispatched to the connection. */
     default void waitsFor(DeliveryWait wait) {}

@@ -43,4 +43,12 @@ public final class QueueLoads {
             link.send(consumer.shard(), new ShardMessage.QueueLoaded(consumer.clientId(), consumer.epoch()));
         }
     }
+
+    /** Has a connection skip the recalled messages that it has not sent yet. */
+    public void withdraw(Result.Recalled.Withdrawn withdrawn) {
+        Result.QueuesLoaded.Consumer consumer = withdrawn.consumer();
+        link.send(
+                consumer.shard(),
+                new ShardMessage.Recalled(consumer.clientId(), consumer.epoch(), withdrawn.sequences()));
+    }
 }

@@ -60,7 +60,8 @@ public final class NodeMessageCodec {
         TENANT_LOADS,
         ROUTE_CONFIRM,
         FULL_QUEUES,
-        SHORTAGES;
+        SHORTAGES,
+        RECALLED;
 
         private static final Kind[] VALUES = values();
 
@@ -97,6 +98,9 @@ public final class NodeMessageCodec {
             ListCodec.write(loans.grants(), LoanGrant::write, kind(Kind.LOANS, out));
         } else if (message instanceof ShardMessage.QueueLoaded loaded) {
             kind(Kind.QUEUE_LOADED, out).string(loaded.clientId()).varLong(loaded.epoch());
+        } else if (message instanceof ShardMessage.Recalled recalled) {
+            kind(Kind.RECALLED, out).string(recalled.clientId()).varLong(recalled.epoch());
+            ListCodec.write(recalled.sequences(), ByteWriter::varLong, out);
         } else if (message instanceof ShardMessage.PublishesReceived received) {
             received.from().write(kind(Kind.PUBLISHES_RECEIVED, out));
             out.varLong(received.sequence());
@@ -265,6 +269,8 @@ public final class NodeMessageCodec {
                         ListCodec.read(in, ByteReader::i64));
             case LOANS -> new ShardMessage.Loans(ListCodec.read(in, LoanGrant::read));
             case HINTS -> new ShardMessage.Hints(ListCodec.read(in, from -> readHint(from, target)));
+            case RECALLED ->
+                new ShardMessage.Recalled(in.string(), in.varLong(), ListCodec.read(in, ByteReader::varLong));
             case QUEUE_LOADED -> new ShardMessage.QueueLoaded(in.string(), in.varLong());
             case PUBLISHES ->
                 new ShardMessage.Publishes(

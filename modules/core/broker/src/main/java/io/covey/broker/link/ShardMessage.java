@@ -24,6 +24,9 @@ public sealed interface ShardMessage extends NodeMessage {
     /** Notifies a connection that messages of its queue were loaded from disk, so that it fetches them. */
     record QueueLoaded(String clientId, long epoch) implements ShardMessage {}
 
+    /** Notifies a connection of the recalled messages that it must not send. Requires {@code FormatVersion.RECALL_RULES}. */
+    record Recalled(String clientId, long epoch, List<Long> sequences) implements ShardMessage {}
+
     /**
      * Publishes for the receiving shard's transient sessions, and QoS 0 publishes for all its sessions. Numbered per
      * pair of shards.

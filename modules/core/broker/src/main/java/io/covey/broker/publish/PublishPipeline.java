@@ -191,9 +191,10 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
         } else {
             publication = shard.admission.admit(wire.source(), session, this, message, token, packetId, delaySeconds);
         }
+        boolean dup = resends != null && !resends.endsAt(token);
         if (resendable) {
             publication.startedMicros = shard.clock.monotonicMicros();
-            if (resends != null && resends.endsAt(token)) {
+            if (resends != null && !dup) {
                 connection.countResentTopics(-resends.bytes());
                 resends = null;
             }
@@ -206,7 +207,11 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
         if (packetId != 0
                 && publication.refused == null
                 && (publication.violation == null || responses.keeps(publication))) {
-            number(publication);
+            number(
+                    publication,
+                    shard.status.hasFormat(FormatVersion.UNCERTAIN_QOS_2)
+                            ? Command.ReceiveQos2.Content.of(message, dup)
+                            : null);
         }
     }
 
@@ -222,7 +227,7 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
     }
 
     /** Has the session's bucket assign the deduplication number of a QoS 2 publish. */
-    private void number(Publication publication) {
+    private void number(Publication publication, Command.ReceiveQos2.@Nullable Content content) {
         Runnable resume = publication.suspend();
         publication.wait = PublishWait.QOS_2_NUMBER;
         boolean replaced = resends != null && resends.contains(publication.message.topic());
@@ -232,7 +237,8 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
                 session.epoch(),
                 publication.packetId,
                 publication.violation != null && !denied,
-                denied);
+                denied,
+                content);
         session.lane().submit(receive, true, result -> {
             if (result instanceof Result.Qos2Received known && known.number() == Result.PendingPubrel.IMPORTED) {
                 publication.dropAsDuplicate(); // [MQTT-4.3.3-10]

@@ -8,8 +8,10 @@ import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionSelection;
 import io.covey.bucket.model.recall.RecallCounts;
+import io.covey.bucket.model.recall.RecallScope;
 import io.covey.bucket.model.recall.RecallSelector;
 import io.covey.control.EventLoop;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -30,15 +32,17 @@ public final class RecallPort {
     private final QueueLoads loads;
 
     /** What to recall. */
-    public record Request(RecallSelector messages, SessionSelection sessions, boolean dryRun) {}
+    public record Request(RecallSelector messages, SessionSelection sessions, boolean dryRun, RecallScope scope) {}
 
     /**
      * The result of one call of {@link #run}.
      *
      * @param counts what this call has found
+     * @param sentTo the clients that may have the messages which {@code counts} has as sent
      * @param rejected whether a bucket has too many unfinished recalls, so that this one cannot continue now
      */
-    public record Outcome(RecallCounts counts, RecallProgress progress, boolean complete, boolean rejected) {}
+    public record Outcome(
+            RecallCounts counts, List<String> sentTo, RecallProgress progress, boolean complete, boolean rejected) {}
 
     public RecallPort(EventLoop loop, Lanes lanes, BucketQueries queries, QueueLoads loads) {
         this.loop = loop;
@@ -64,6 +68,7 @@ public final class RecallPort {
         private final Set<Integer> finished;
         private final Set<Integer> failed;
         private final Set<Integer> active = new TreeSet<>();
+        private final List<String> sentTo = new ArrayList<>();
         private RecallCounts counts = RecallCounts.NONE;
         private boolean delayed;
         private boolean rejected;
@@ -115,11 +120,12 @@ public final class RecallPort {
 
         private void send(int partition, Runnable release) {
             EventLoop.Cancellable timeout = loop.schedule(1_000L * TIMEOUT_MILLIS, () -> stop(partition, failed));
-            Command command =
-                    new MaintenanceCommand.Recall(id, request.messages, request.sessions, delayed, request.dryRun);
+            Command command = new MaintenanceCommand.Recall(
+                    id, request.messages, request.sessions, delayed, request.dryRun, request.scope);
             lanes.lane(partition).submit(command, true, result -> {
                 Result.Recalled recalled = (Result.Recalled) result;
                 timeout.cancel();
+                recalled.withdrawn().forEach(loads::withdraw);
                 loads.notifyConsumers(recalled.dispatched());
                 if (!failed.contains(partition)) {
                     proceed(partition, recalled);
@@ -130,6 +136,7 @@ public final class RecallPort {
 
         private void proceed(int partition, Result.Recalled recalled) {
             counts = counts.plus(recalled.counts());
+            sentTo.addAll(recalled.sentTo());
             switch (recalled.state()) {
                 case DONE -> stop(partition, finished);
                 case STALLED -> stop(partition, failed);
@@ -166,7 +173,8 @@ public final class RecallPort {
         }
 
         private void report(boolean complete) {
-            done.accept(new Outcome(counts, new RecallProgress(id, delayed, finished, failed), complete, rejected));
+            done.accept(
+                    new Outcome(counts, sentTo, new RecallProgress(id, delayed, finished, failed), complete, rejected));
         }
     }
 }

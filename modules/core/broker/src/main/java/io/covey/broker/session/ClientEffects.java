@@ -170,6 +170,11 @@ public final class ClientEffects implements ConnectionEffects, ClientName {
     }
 
     @Override
+    public void recordFreeIds(long belowSequence) {
+        receiver.queue.recordFreeIds(belowSequence);
+    }
+
+    @Override
     public void withhold(
             long checkedBelow, long[] denied, int heldMessages, long heldBytes, boolean recheck, long acl) {
         receiver.queue.withhold(new Command.Withhold(

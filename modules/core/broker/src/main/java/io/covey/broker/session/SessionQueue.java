@@ -108,6 +108,22 @@ final class SessionQueue implements QueueConsumer {
         });
     }
 
+    void recordFreeIds(long belowSequence) {
+        client.lane()
+                .submit(new Command.RecordFreeIds(client.clientId(), client.epoch(), belowSequence), true, result -> {
+                    OutboundDeliveries deliveries =
+                            client.isOpen() ? client.protocol().deliveries() : null;
+                    if (deliveries != null && result instanceof Result.Done) {
+                        deliveries.freeIdsRecorded(belowSequence, clock.nowMillis());
+                        subscriptions.canSendNow();
+                        memberships.pump();
+                        client.settle();
+                    } else if (deliveries != null) {
+                        client.superseded();
+                    }
+                });
+    }
+
     /** Submits the command behind the pending acknowledgements, which free the window that it fills. */
     void withhold(Command.Withhold command) {
         flushAcknowledgements();
@@ -181,6 +197,14 @@ final class SessionQueue implements QueueConsumer {
     public void fetchLoaded() {
         flushAcknowledgements();
         submitFetch(client.protocol().nextSequence(), false);
+    }
+
+    @Override
+    public void skip(List<Long> sequences) {
+        OutboundDeliveries deliveries = client.isOpen() ? client.protocol().deliveries() : null;
+        if (deliveries != null) {
+            deliveries.recalled(sequences);
+        }
     }
 
     private void submitFetch(long fromSequence, boolean hintsLost) {

@@ -324,7 +324,8 @@ final class GroupConsumer {
         }
     }
 
-    private void recall(LoanFeed feed) {
+    /** Returns all of a queue's unsent messages. */
+    void recall(LoanFeed feed) {
         feed.recall(take(prefetched, feed));
     }
 

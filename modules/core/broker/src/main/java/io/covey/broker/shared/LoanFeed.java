@@ -130,6 +130,9 @@ final class LoanFeed {
             consumer.setBacklogged(this, true);
             report(true);
         }
+        if (grant.has(LoanGrant.RECALLED)) {
+            consumer.recall(this);
+        }
         consumer.retries = grant.retries();
         stream.expect(grant.nextSequence());
         if (grant.messages().isEmpty()) {

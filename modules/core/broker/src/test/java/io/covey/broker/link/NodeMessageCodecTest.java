@@ -68,6 +68,7 @@ class NodeMessageCodecTest {
             new ShardMessage.TakeoverResponse("client", 18, 0),
             new ShardMessage.TakeoverResponse("client", 18, 1_700_000_000_000L),
             new ShardMessage.QueueLoaded("client", Long.MAX_VALUE),
+            new ShardMessage.Recalled("client", 7, List.of(1L, Long.MAX_VALUE)),
             new ShardMessage.ConnectionQuery(SHARD, 19, "client", 20),
             new ShardMessage.ConnectionReply(21, null),
             new ShardMessage.ConnectionReply(

@@ -79,6 +79,32 @@ class GroupRewindTest {
                 .containsOnly(0L);
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, false", "20, true"})
+    void aStartedRewindCountsWhatItDelivers(int spreadAfter, boolean spills) {
+        fixture = new DeclaredGroupFixture(spreadAfter);
+        fixture.groups.cluster.buckets.spill = spills ? new Spill(0, 512) : null;
+        declare(SharedStrategy.ROUND_ROBIN, QueueLimits.BUCKET_DEFAULTS, 1 << 30);
+        List<TestClient> devices = fixture.groups.devices(5);
+        publish(devices, 0, 20, 1);
+        TestClient worker = fixture.worker("worker", 10);
+        fixture.groups.passSeconds(3);
+        assertThat(count(ALL)).isEqualTo(100);
+        publish(devices, 20, 25, 1);
+        worker.got.clear();
+
+        assertThat(start(ALL)).isEqualTo(Outcome.DONE);
+        List<GroupRewinds.Count> counts = new ArrayList<>();
+        fixture.port().rewinds().countStarted(FILTER, new Rewind(lastId, ALL, 100), () -> false, counts::add);
+        fixture.groups.passSeconds(8);
+        assertThat(worker.payloads()).hasSize(125);
+
+        publish(devices, 25, 30, 1);
+        fixture.port().rewinds().countStarted(FILTER, new Rewind(lastId, ALL, 100), () -> false, counts::add);
+        fixture.groups.passSeconds(2);
+        assertThat(counts).extracting(GroupRewinds.Count::messages).containsExactly(125L, 125L);
+    }
+
     @Test
     void aRewindNeitherFillsTheGroupNorLosesMessagesToItsLimit() {
         declare(SharedStrategy.ROUND_ROBIN, new QueueLimits(5, 0, 10), 1 << 30);

@@ -34,6 +34,9 @@ public final class ResultCodec {
     /** Precedes the lag of the delivery receipts, which the usual outcome of an append follows. */
     private static final int LAGGING = 0x81;
 
+    /** A flag beside the state of a Recalled. */
+    private static final int WITH_CLIENTS = 0x80;
+
     // The flags of a SessionOpened and a SessionDescribed.
     private static final int SESSION_PRESENT = 1;
     private static final int WITH_PARKED = 2;
@@ -42,6 +45,7 @@ public final class ResultCodec {
     private static final int WITHHOLDS = 16;
     private static final int WITH_CURSORS = 32;
     private static final int WITH_LAST_CONNECTION = 64;
+    private static final int STALE_IDS = 128;
 
     private ResultCodec() {}
 
@@ -212,11 +216,7 @@ public final class ResultCodec {
                         tag == ResultType.PAGES_WITH_VERSION_TAG ? in.varLong() : 0);
             case QUEUES_LOADED -> new Result.QueuesLoaded(ListCodec.read(in, ResultCodec::readConsumer));
             case DELAYED_CANCELLED -> new Result.DelayedCancelled(in.varInt());
-            case RECALLED ->
-                new Result.Recalled(
-                        Result.Recalled.State.values()[in.u8()],
-                        RecallCounts.read(in),
-                        new Result.QueuesLoaded(ListCodec.read(in, ResultCodec::readConsumer)));
+            case RECALLED -> readRecalled(in);
             case RANKED -> new Result.Ranked(in.varInt(), ListCodec.read(in, RankedCodec::readItem));
             case RANKED_SLICE ->
                 new Result.RankedSlice(in.varInt(), ListCodec.read(in, RankedCodec::readItem), in.bool(), in.string());
@@ -256,7 +256,34 @@ public final class ResultCodec {
     }
 
     private static ByteWriter writeRecalled(ByteWriter out, Result.Recalled recalled) {
-        return writeQueuesLoaded(recalled.counts().write(out.u8(recalled.state().ordinal())), recalled.dispatched());
+        boolean named = !recalled.sentTo().isEmpty() || !recalled.withdrawn().isEmpty();
+        out.u8(recalled.state().ordinal() | (named ? WITH_CLIENTS : 0));
+        writeQueuesLoaded(recalled.counts().write(out), recalled.dispatched());
+        if (named) {
+            ListCodec.write(recalled.sentTo(), ByteWriter::string, out);
+            ListCodec.write(recalled.withdrawn(), ResultCodec::writeWithdrawn, out);
+        }
+        return out;
+    }
+
+    private static void writeWithdrawn(ByteWriter out, Result.Recalled.Withdrawn withdrawn) {
+        writeConsumer(out, withdrawn.consumer());
+        ListCodec.write(withdrawn.sequences(), ByteWriter::varLong, out);
+    }
+
+    private static Result readRecalled(ByteReader in) {
+        int flagged = in.u8();
+        boolean named = (flagged & WITH_CLIENTS) != 0;
+        return new Result.Recalled(
+                Result.Recalled.State.values()[flagged & ~WITH_CLIENTS],
+                RecallCounts.read(in),
+                new Result.QueuesLoaded(ListCodec.read(in, ResultCodec::readConsumer)),
+                named ? ListCodec.read(in, ByteReader::string) : List.of(),
+                named ? ListCodec.read(in, ResultCodec::readWithdrawn) : List.of());
+    }
+
+    private static Result.Recalled.Withdrawn readWithdrawn(ByteReader in) {
+        return new Result.Recalled.Withdrawn(readConsumer(in), ListCodec.read(in, ByteReader::varLong));
     }
 
     private static ByteWriter writeQueuesLoaded(ByteWriter out, Result.QueuesLoaded loaded) {
@@ -523,7 +550,8 @@ public final class ResultCodec {
         out.u8((opened.sessionPresent() ? SESSION_PRESENT : 0)
                 | (opened.parkedBelow() != 0 ? WITH_PARKED : 0)
                 | (withheld != null ? WITHHOLDS : 0)
-                | (opened.cursors().isEmpty() ? 0 : WITH_CURSORS));
+                | (opened.cursors().isEmpty() ? 0 : WITH_CURSORS)
+                | (opened.staleIdsFrom() == 0 ? 0 : STALE_IDS));
         ListCodec.write(opened.predecessors(), (writer, predecessor) -> predecessor.write(writer), out);
         ListCodec.write(opened.entries(), ResultCodec::writeEntry, out);
         out.varLong(opened.nextSequence());
@@ -539,7 +567,7 @@ public final class ResultCodec {
         if (!opened.cursors().isEmpty()) {
             ListCodec.write(opened.cursors(), Result.RetainedCursor::write, out);
         }
-        return out;
+        return opened.staleIdsFrom() == 0 ? out : out.varLong(opened.staleIdsFrom());
     }
 
     private static Result readOpened(ByteReader in, int format) {
@@ -558,7 +586,8 @@ public final class ResultCodec {
                 ListCodec.read(in, ResultCodec::readProgress),
                 (flags & WITH_PARKED) == 0 ? 0 : in.varLong(),
                 (flags & WITHHOLDS) == 0 ? null : Result.WithheldState.read(in),
-                (flags & WITH_CURSORS) == 0 ? List.of() : ListCodec.read(in, Result.RetainedCursor::read));
+                (flags & WITH_CURSORS) == 0 ? List.of() : ListCodec.read(in, Result.RetainedCursor::read),
+                (flags & STALE_IDS) == 0 ? 0 : in.varLong());
     }
 
     private static void writeProgress(ByteWriter out, Result.ShareProgress progress) {
@@ -611,11 +640,11 @@ public final class ResultCodec {
                 shard, clientId, epoch, sequence, QoS.of(flags & 3), (flags & 4) != 0, ListCodec.readInts(in));
     }
 
-    public static void writeReceipt(ByteWriter out, Result.PendingPubrel receipt) {
+    private static void writeReceipt(ByteWriter out, Result.PendingPubrel receipt) {
         out.varInt(receipt.packetId()).varLong(receipt.number());
     }
 
-    public static Result.PendingPubrel readReceipt(ByteReader in) {
+    private static Result.PendingPubrel readReceipt(ByteReader in) {
         return new Result.PendingPubrel(in.varInt(), in.varLong());
     }
 

@@ -26,6 +26,9 @@ public final class Audience {
     /** Marks the lifetime class of a log whose snapshot lists tracked messages. */
     private static final int WITH_TRACKED = 0x80;
 
+    /** Precedes the lifetime class of a log whose snapshot lists recalls. No class is this high. */
+    private static final int WITH_RECALLS = 0x7F;
+
     private final Audiences audiences;
     private final Key key;
     private final List<Route> routes;
@@ -190,8 +193,15 @@ public final class Audience {
         ListCodec.write(key.subscriptions, (to, subscription) -> subscription.write(to), out);
         out.varInt(logs.size());
         for (BroadcastLog log : logs) {
+            boolean withRecalls = !log.recalls().isEmpty();
+            if (withRecalls) {
+                out.u8(WITH_RECALLS);
+            }
             out.u8(log.lifetimeClass() | (log.hasTracked() ? WITH_TRACKED : 0));
             log.write(snapshot);
+            if (withRecalls) {
+                log.writeRecalls(out);
+            }
         }
     }
 
@@ -200,9 +210,13 @@ public final class Audience {
         Audience audience =
                 new Audience(audiences, in.varLong(), new Key(in.string(), ListCodec.read(in, Subscription::read)));
         for (int i = ListCodec.count(in); i > 0; i--) {
-            int tag = in.u8();
+            int first = in.u8();
+            int tag = first == WITH_RECALLS ? in.u8() : first;
             BroadcastLog log = new BroadcastLog(audience, audiences, tag & ~WITH_TRACKED);
             log.read(snapshot, (tag & WITH_TRACKED) != 0);
+            if (first == WITH_RECALLS) {
+                log.readRecalls(in);
+            }
             audience.logs.add(log);
         }
         return audience;

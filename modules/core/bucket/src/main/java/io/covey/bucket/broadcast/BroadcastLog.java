@@ -2,10 +2,12 @@ package io.covey.bucket.broadcast;
 
 import io.covey.bucket.chunk.QueuePart;
 import io.covey.bucket.chunk.SpilledEntry;
+import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.OutcomeRecorder;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.event.TrackedMessage;
+import io.covey.bucket.model.recall.RecallRule;
 import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueueEncoder;
 import io.covey.bucket.queue.QueuedMessage;
@@ -13,11 +15,13 @@ import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -44,6 +48,8 @@ public final class BroadcastLog {
     private final NavigableMap<Long, DropReport> drops = new TreeMap<>();
     /** The tracked messages by position. They stay in memory until every session has passed them, even if dropped. */
     private final NavigableMap<Long, TrackedMessage> tracked = new TreeMap<>();
+
+    private final List<LogRecall> recalls = new ArrayList<>(0);
 
     /** The oldest position that is not dropped. Like {@link #end}, it is not one of {@link #bookmarks}. */
     private Bookmark front = new Bookmark(0, 0);
@@ -310,6 +316,34 @@ public final class BroadcastLog {
         delete(from, to);
     }
 
+    /** Makes the sessions that a recall selects drop its messages when they reach them. Idempotent. */
+    void addRecall(MaintenanceCommand.Recall command, RecallRule rule) {
+        if (recalls.stream()
+                .noneMatch(each ->
+                        each.command().id() == command.id() && each.rule().equals(rule))) {
+            add(new LogRecall(command, rule, end.position));
+        }
+    }
+
+    private void add(LogRecall recall) {
+        recalls.add(recall);
+        memoryAccount.add(recall.bytes());
+    }
+
+    List<LogRecall> recalls() {
+        return recalls;
+    }
+
+    /** Returns the id of the first recall that removes an entry for a session. */
+    OptionalLong recallOf(QueuedMessage entry, String clientId) {
+        for (LogRecall recall : recalls) {
+            if (entry.isRemovedBy(recall.rule()) && recall.command().selects(clientId)) {
+                return OptionalLong.of(recall.command().id());
+            }
+        }
+        return OptionalLong.empty();
+    }
+
     boolean hasTracked() {
         return !tracked.isEmpty();
     }
@@ -360,6 +394,9 @@ public final class BroadcastLog {
         storage.delete(from, to);
         if (from <= front.position && front.position < to.position) {
             front = to.copy();
+            while (!recalls.isEmpty() && recalls.getFirst().end() <= front.position) {
+                memoryAccount.add(-recalls.removeFirst().bytes());
+            }
         }
     }
 
@@ -402,6 +439,14 @@ public final class BroadcastLog {
             track(in.varLong(), TrackedMessage.read(in));
         }
         requestCleanup();
+    }
+
+    void writeRecalls(ByteWriter out) {
+        ListCodec.write(recalls, LogRecall::write, out);
+    }
+
+    void readRecalls(ByteReader in) {
+        ListCodec.read(in, LogRecall::read).forEach(this::add);
     }
 
     /** Removes the bookmarks of the sessions that a {@code Redistribution} has moved to other partitions. */

@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -299,6 +300,14 @@ public final class BroadcastReader implements PendingBroadcasts {
     }
 
     @Override
+    public OptionalLong recallOfFirst() {
+        Range range = oldest();
+        return range.log().recalls().isEmpty()
+                ? OptionalLong.empty()
+                : range.log().recallOf(Objects.requireNonNull(range.first()), queue.clientId());
+    }
+
+    @Override
     public RunFront front() {
         Bookmark from = oldest().from();
         return new RunFront(from.publishedAtMillis, Message.NEVER, from.queueBytes);
@@ -313,7 +322,7 @@ public final class BroadcastReader implements PendingBroadcasts {
     @Override
     public QueuedMessage removeFirst() {
         Range range = oldest();
-        QueuedMessage copy = copy(Objects.requireNonNull(range.first()));
+        QueuedMessage copy = copy(Objects.requireNonNull(range.first()), range.log());
         range.span.advance(range.index, range.second());
         releaseFinished();
         return copy;
@@ -322,14 +331,17 @@ public final class BroadcastReader implements PendingBroadcasts {
     @Override
     public QueuedMessage removeLast() {
         Range range = Objects.requireNonNull(newest());
-        QueuedMessage copy = copy(Objects.requireNonNull(range.last()));
+        QueuedMessage copy = copy(Objects.requireNonNull(range.last()), range.log());
         range.span.shorten(range.index, copy);
         releaseFinished();
         return copy;
     }
 
-    private QueuedMessage copy(QueuedMessage entry) {
+    private QueuedMessage copy(QueuedMessage entry, BroadcastLog log) {
         QueuedMessage copy = new QueuedMessage(entry.held(), entry.qos(), entry.retain(), entry.subscriptionIds());
+        if (log.recallOf(entry, queue.clientId()).isPresent()) {
+            copy.markRecalled();
+        }
         queue.charge(copy);
         return copy;
     }
@@ -366,8 +378,13 @@ public final class BroadcastReader implements PendingBroadcasts {
 
     @Override
     public void forEachInMemory(Consumer<QueuedMessage> action) {
-        forEachRange(
-                range -> range.log().storage().forEachInMemory(range.from().position, range.to().position, action));
+        forEachRange(range -> range.log()
+                .storage()
+                .forEachInMemory(range.from().position, range.to().position, entry -> {
+                    if (range.log().recallOf(entry, queue.clientId()).isEmpty()) {
+                        action.accept(entry);
+                    }
+                }));
     }
 
     @Override

@@ -1,14 +1,20 @@
 package io.covey.bucket.broadcast;
 
+import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.model.event.DeliveryOutcome;
+import io.covey.bucket.model.recall.RecallCounts;
+import io.covey.bucket.model.recall.RecallRule;
 import io.covey.bucket.model.recall.RecallSelector.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
 
-/** Cuts the {@link LogMatches} of a recall out of the ranges of one session. It is a temporary view. */
+/** Applies the {@link LogMatches} of a recall to the ranges of one session. It is a temporary view. */
 public final class BroadcastRecall {
+    /** The most spans that one recall adds to a session. Replay depends on the value. */
+    private static final int SPLITS_MAX = 2;
+
     private final BroadcastReader reader;
     private final Function<BroadcastLog, LogMatches> matches;
 
@@ -16,6 +22,10 @@ public final class BroadcastRecall {
     private record Overlap(Span span, int index, Verdict verdict, Bookmark from, Bookmark to) {
         long messages() {
             return to.position - from.position;
+        }
+
+        boolean needsSplit() {
+            return span.from(index).position < from.position;
         }
     }
 
@@ -48,27 +58,63 @@ public final class BroadcastRecall {
         return overlaps;
     }
 
-    /** Passes the verdict and the size of each series of selected messages to the caller. */
-    public void judge(ObjLongConsumer<Verdict> verdicts) {
+    /** Counts the selected messages. */
+    public RecallCounts count() {
+        return reader.ranges().stream().map(this::count).reduce(RecallCounts.NONE, RecallCounts::plus);
+    }
+
+    private RecallCounts count(BroadcastReader.Range range) {
+        return matches.apply(range.log()).count(range.from().position, range.to().position);
+    }
+
+    /**
+     * Cuts the recalled messages out as far as that takes little memory, and leaves the rule in the logs of the others.
+     * Returns how many it has cut out.
+     */
+    public long remove(MaintenanceCommand.Recall command, RecallRule rule) {
+        int before = reader.size();
+        List<Overlap> recalled = overlaps().stream()
+                .filter(overlap -> overlap.verdict == Verdict.RECALLED)
+                .toList();
+        boolean areFew = recalled.stream().filter(Overlap::needsSplit).count() <= SPLITS_MAX;
+        for (Overlap overlap : recalled) {
+            if (!overlap.needsSplit()
+                    || (areFew
+                            && !matches.apply(overlap.span.log(overlap.index)).isScattered())) {
+                tryCut(overlap);
+            }
+        }
+        for (BroadcastReader.Range range : reader.ranges()) {
+            if (count(range).queued() > 0) {
+                range.log().addRecall(command, rule);
+            }
+        }
+        reader.reportDrops();
+        return (long) before - reader.size();
+    }
+
+    /** Returns false if the memory has no space for another span. */
+    private boolean tryCut(Overlap overlap) {
+        if (overlap.needsSplit()) {
+            if (reader.audiences().memoryAccount().checkSessionQuota(Span.CLOSED_BYTES) != null) {
+                return false;
+            }
+            overlap.span.splitOff(overlap.index, overlap.from);
+        }
+        overlap.span.drop(overlap.index, overlap.to, DeliveryOutcome.CANCELLED);
+        return true;
+    }
+
+    /** Passes the verdict and the size of each series of selected messages to the caller, for {@code RecallScope.SWEPT}. */
+    public void judgeSeries(ObjLongConsumer<Verdict> verdicts) {
         overlaps().forEach(overlap -> verdicts.accept(overlap.verdict, overlap.messages()));
     }
 
-    /** Removes the recalled messages, and returns how many must stay because the memory has no space for a span. */
-    public long remove() {
+    /** Cuts out every series for {@code RecallScope.SWEPT}, and returns how many messages stay for lack of memory. */
+    public long cutAll() {
         long skipped = 0;
         for (Overlap overlap : overlaps()) {
-            if (overlap.verdict != Verdict.RECALLED) {
-                continue;
-            }
-            Span span = overlap.span;
-            if (span.from(overlap.index).position < overlap.from.position) {
-                if (reader.audiences().memoryAccount().checkSessionQuota(Span.CLOSED_BYTES) != null) {
-                    skipped += overlap.messages();
-                    continue;
-                }
-                span.splitOff(overlap.index, overlap.from);
-            }
-            span.drop(overlap.index, overlap.to, DeliveryOutcome.CANCELLED);
+            skipped += overlap.verdict != Verdict.RECALLED || tryCut(overlap) ? 0 : overlap.messages();
         }
         reader.reportDrops();
         return skipped;

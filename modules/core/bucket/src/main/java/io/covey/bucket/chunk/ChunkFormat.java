@@ -42,7 +42,8 @@ public final class ChunkFormat {
     /**
      * Returns an entry's delivery options as bits.
      *
-     * @param sendState the Packet Identifier with which the entry may have been sent, plus 65,536 if it has its outcome
+     * @param sendState the Packet Identifier with which the entry may have been sent, plus 65,536 if it has its outcome,
+     *     plus 131,072 if it is recalled
      */
     public static int flagsOf(QoS qos, boolean retain, boolean unlessOutdated, int sendState) {
         return qos.value()

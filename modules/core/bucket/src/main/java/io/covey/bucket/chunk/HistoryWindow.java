@@ -1,5 +1,6 @@
 package io.covey.bucket.chunk;
 
+import io.covey.bucket.model.recall.RecallRule;
 import io.covey.bucket.tenant.TenantSizes;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -19,8 +20,10 @@ import org.jspecify.annotations.Nullable;
  * @param after the stamp up to which the scan has passed
  * @param last the stamp at which it ends
  * @param filter a Topic Filter, or the empty string for all topics
+ * @param recalled the messages that no rewind may deliver
  */
-public record HistoryWindow(long scan, long after, long last, String filter) implements QueueRead.Search {
+public record HistoryWindow(long scan, long after, long last, String filter, List<Recalled> recalled)
+        implements QueueRead.Search {
     /** A read stops after this many bytes, so that the other queues of the partition do not wait for long. */
     private static final long SCANNED_BYTES_MAX = 8 << 20;
 
@@ -45,9 +48,33 @@ public record HistoryWindow(long scan, long after, long last, String filter) imp
         }
     }
 
+    /** The messages after a stamp that a recall has removed from the group's backlog. */
+    public record Recalled(long after, RecallRule rule) {
+        public static void write(ByteWriter out, Recalled recalled) {
+            RecallRule.write(out.varLong(recalled.after), recalled.rule);
+        }
+
+        public static Recalled read(ByteReader in) {
+            return new Recalled(in.varLong(), RecallRule.read(in));
+        }
+    }
+
+    /** Creates a window that excludes no message. */
+    public HistoryWindow(long scan, long after, long last, String filter) {
+        this(scan, after, last, filter, List.of());
+    }
+
+    public HistoryWindow excluding(List<Recalled> messages) {
+        return new HistoryWindow(scan, after, last, filter, messages);
+    }
+
     /** Returns whether a message within the stamps is selected. An expired one never is [MQTT-3.3.2-5]. */
-    public boolean matches(Message message, long nowMillis) {
-        return !message.isExpired(nowMillis) && (filter.isEmpty() || TopicFilters.matches(filter, message.topic()));
+    public boolean matches(Message message, long stamp, long nowMillis) {
+        return !message.isExpired(nowMillis)
+                && (filter.isEmpty() || TopicFilters.matches(filter, message.topic()))
+                && (recalled.isEmpty()
+                        || recalled.stream()
+                                .noneMatch(each -> stamp > each.after && each.rule.removes(message, false, stamp)));
     }
 
     /** Returns the next matches, or only their number if the read keeps nothing. Returns null if they are unavailable. */
@@ -67,7 +94,9 @@ public record HistoryWindow(long scan, long after, long last, String filter) imp
             if (entry == null) {
                 break;
             }
-            if (entry.order() > after && entry.order() <= last && matches(entry.message(), read.nowMillis())) {
+            if (entry.order() > after
+                    && entry.order() <= last
+                    && matches(entry.message(), entry.order(), read.nowMillis())) {
                 matched++;
                 if (read.keepBytes() > 0) {
                     kept.add(entry);

@@ -35,6 +35,7 @@ public record QueuePart(
     private static final int REWRITE = 1;
     private static final int WITH_TENANTS = 2;
     private static final int WITH_SURVEY = 4;
+    private static final int WITH_DETAIL = 8;
     private static final int WITH_PROGRESS = 64;
 
     /** The result of a {@link QueueRead.Search}. */
@@ -144,7 +145,7 @@ public record QueuePart(
                 | (part.tenants.isEmpty() ? 0 : WITH_TENANTS)
                 | switch (part.finding) {
                     case null -> 0;
-                    case RunSurvey _ -> WITH_SURVEY;
+                    case RunSurvey survey -> WITH_SURVEY | (survey.detail() == null ? 0 : WITH_DETAIL);
                     case HistoryWindow.Progress _ -> WITH_PROGRESS;
                 });
         if (!part.tenants.isEmpty()) {
@@ -167,7 +168,7 @@ public record QueuePart(
         TenantSizes tenants = (flags & WITH_TENANTS) == 0 ? TenantSizes.NONE : TenantSizes.read(in);
         Finding finding = null;
         if ((flags & WITH_SURVEY) != 0) {
-            finding = RunSurvey.read(in);
+            finding = RunSurvey.read(in, (flags & WITH_DETAIL) != 0);
         } else if ((flags & WITH_PROGRESS) != 0) {
             finding = HistoryWindow.Progress.read(in);
         }

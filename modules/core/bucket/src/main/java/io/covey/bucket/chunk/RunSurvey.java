@@ -1,7 +1,9 @@
 package io.covey.bucket.chunk;
 
-import io.covey.bucket.model.recall.RecallSelector;
+import io.covey.bucket.model.recall.RecallCounts;
+import io.covey.bucket.model.recall.RecallRule;
 import io.covey.bucket.model.recall.RecallSelector.Verdict;
+import io.covey.bucket.model.recall.VerdictMap;
 import io.covey.bucket.tenant.TenantSizes;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -18,15 +20,41 @@ import org.jspecify.annotations.Nullable;
  *
  * @param recall the id of the recall
  * @param pieces consecutive messages, from {@link QueuePart#from} on
+ * @param detail null before {@code FormatVersion.RECALL_RULES}
  */
-public record RunSurvey(long recall, List<Piece> pieces) implements QueuePart.Finding {
-    private static final int PIECES_MAX = 128;
+public record RunSurvey(
+        long recall, List<Piece> pieces, @Nullable Detail detail) implements QueuePart.Finding {
+    /** The most pieces of any survey. */
+    public static final int PIECES_MAX = 128;
 
     /** A survey ends at this size, so that the loads for the partition's consumers do not wait for long. */
     public static final long BYTES_MAX = 4 << 20;
 
-    /** Asks a {@link QueueRead} for a survey instead of messages. */
-    public record Request(long recall, RecallSelector selector) implements QueueRead.Search {}
+    /**
+     * Asks a {@link QueueRead} for a survey instead of messages.
+     *
+     * @param earlier the rules of earlier recalls, whose messages are still in the run and must not count again
+     * @param variant returns in the {@link Detail}, and identifies {@code earlier}
+     * @param piecesMax the number of pieces above which the survey is scattered, or 0 for a survey without detail
+     */
+    public record Request(long recall, RecallRule rule, List<RecallRule> earlier, long variant, int piecesMax)
+            implements QueueRead.Search {
+        /** Judges an entry, unless an earlier recall has removed it. */
+        public Verdict judge(Message message, boolean sent, long order) {
+            Verdict verdict = rule.judge(message, sent, order);
+            return verdict != Verdict.UNSELECTED
+                            && earlier.stream().anyMatch(each -> each.removes(message, sent, order))
+                    ? Verdict.UNSELECTED
+                    : verdict;
+        }
+    }
+
+    /**
+     * The verdict of each message of a survey.
+     *
+     * @param scattered whether the verdicts change too often for pieces. One unselected piece then covers all messages
+     */
+    public record Detail(long variant, boolean scattered, VerdictMap verdicts) {}
 
     /**
      * Consecutive messages with the same verdict.
@@ -62,6 +90,10 @@ public record RunSurvey(long recall, List<Piece> pieces) implements QueuePart.Fi
                     later.next);
         }
 
+        private Piece unselected() {
+            return new Piece(Verdict.UNSELECTED, messages, size, tenants, order, publishedAtMillis, chunkEnd, next);
+        }
+
         private static void write(ByteWriter out, Piece piece) {
             piece.size.write(out.u8(piece.verdict.ordinal()).varLong(piece.messages));
             piece.tenants.write(out);
@@ -82,6 +114,20 @@ public record RunSurvey(long recall, List<Piece> pieces) implements QueuePart.Fi
         }
     }
 
+    /** Returns the totals of the verdicts. */
+    public RecallCounts counts() {
+        return detail != null
+                ? detail.verdicts.count(0, (int) messages())
+                : pieces.stream()
+                        .map(piece -> RecallCounts.of(piece.verdict, piece.messages))
+                        .reduce(RecallCounts.NONE, RecallCounts::plus);
+    }
+
+    /** Returns whether the pieces do not show the selected messages. */
+    public boolean isScattered() {
+        return detail != null && detail.scattered;
+    }
+
     public long messages() {
         return pieces.stream().mapToLong(Piece::messages).sum();
     }
@@ -89,11 +135,16 @@ public record RunSurvey(long recall, List<Piece> pieces) implements QueuePart.Fi
     /** Surveys the front of a range. Returns null if its first message is unavailable. */
     static @Nullable RunSurvey of(Request request, RunCursor cursor, boolean byTenant) {
         List<Piece> pieces = new ArrayList<>();
+        VerdictMap verdicts = new VerdictMap();
+        boolean detailed = request.piecesMax > 0;
+        boolean scattered = false;
         long bytes = 0;
         SpilledEntry entry = cursor.next();
-        while (entry != null && bytes < BYTES_MAX && pieces.size() < PIECES_MAX) {
+        for (int index = 0; entry != null && bytes < BYTES_MAX && (detailed || pieces.size() < PIECES_MAX); index++) {
             Message message = entry.message();
-            Verdict verdict = request.selector.judge(message, entry.parkedPacketId() != 0);
+            Verdict judged = request.judge(message, entry.parkedPacketId() != 0, entry.order());
+            verdicts.set(index, judged);
+            Verdict verdict = scattered ? Verdict.UNSELECTED : judged;
             RunSize size = RunSize.ZERO.plus(message, entry.queueBytes(), cursor.diskBytes());
             TenantSizes tenants = new TenantSizes();
             tenants.add(byTenant ? Namespace.tenantOf(message.topic()) : "", 1, size.queueBytes());
@@ -109,16 +160,29 @@ public record RunSurvey(long recall, List<Piece> pieces) implements QueuePart.Fi
                             ? pieces.removeLast().plus(piece)
                             : piece);
             bytes += size.queueBytes();
+            if (detailed && pieces.size() > request.piecesMax) {
+                scattered = true;
+                Piece all = pieces.stream().reduce(Piece::plus).orElseThrow();
+                pieces.clear();
+                pieces.add(all.unselected());
+            }
         }
-        return pieces.isEmpty() ? null : new RunSurvey(request.recall, pieces);
+        Detail detail = detailed ? new Detail(request.variant, scattered, verdicts) : null;
+        return pieces.isEmpty() ? null : new RunSurvey(request.recall, pieces, detail);
     }
 
     @Override
     public void write(ByteWriter out) {
         ListCodec.write(pieces, Piece::write, out.i64(recall));
+        if (detail != null) {
+            detail.verdicts.write(out.i64(detail.variant).bool(detail.scattered));
+        }
     }
 
-    static RunSurvey read(ByteReader in) {
-        return new RunSurvey(in.i64(), ListCodec.read(in, Piece::read));
+    static RunSurvey read(ByteReader in, boolean detailed) {
+        return new RunSurvey(
+                in.i64(),
+                ListCodec.read(in, Piece::read),
+                detailed ? new Detail(in.i64(), in.bool(), VerdictMap.read(in)) : null);
     }
 }

@@ -43,7 +43,7 @@ public record SpilledEntry(Message message, int flags, int[] subscriptionIds, lo
 
     /** Returns whether the outcome of the entry has been recorded. */
     boolean isReported() {
-        return sendState() != parkedPacketId();
+        return (sendState() & (1 << Character.SIZE)) != 0;
     }
 
     public void write(ByteWriter out) {

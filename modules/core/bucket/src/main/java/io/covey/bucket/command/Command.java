@@ -20,6 +20,7 @@ import io.covey.routing.ShardAddress;
 import io.covey.routing.Subscription;
 import java.util.List;
 import java.util.Optional;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -1011,10 +1012,34 @@ public sealed interface Command {
      *
      * @param invalid whether the message becomes a dead letter, unless an earlier attempt was valid
      * @param denied whether it becomes a dead letter of its user instead, because the ACL denies it
+     * @param content null before {@link FormatVersion#UNCERTAIN_QOS_2}; every known identifier then counts as a resend
      */
-    record ReceiveQos2(String clientId, long epoch, int packetId, boolean invalid, boolean denied) implements Command {
+    record ReceiveQos2(
+            String clientId,
+            long epoch,
+            int packetId,
+            boolean invalid,
+            boolean denied,
+            @Nullable Content content) implements Command {
+        private static final int PACKET_ID = 0xFFFF;
         private static final int INVALID = 1 << 16;
         private static final int DENIED = 1 << 17;
+        private static final int WITH_CONTENT = 1 << 18;
+        private static final int DUP = 1 << 19;
+
+        /** What distinguishes a resend from a new message with the same Packet Identifier. */
+        public record Content(int fingerprint, boolean dup) {
+            /** Hashes the topic and the payload. The properties of a resend may differ. */
+            public static Content of(Message message, boolean dup) {
+                CRC32C checksum = new CRC32C();
+                checksum.update(message.payload());
+                return new Content(31 * message.topic().hashCode() + (int) checksum.getValue(), dup);
+            }
+        }
+
+        public ReceiveQos2(String clientId, long epoch, int packetId, boolean invalid, boolean denied) {
+            this(clientId, epoch, packetId, invalid, denied, null);
+        }
 
         public ReceiveQos2(String clientId, long epoch, int packetId, boolean invalid) {
             this(clientId, epoch, packetId, invalid, false);
@@ -1026,6 +1051,9 @@ public sealed interface Command {
 
         @Override
         public int formatMin() {
+            if (content != null) {
+                return FormatVersion.UNCERTAIN_QOS_2;
+            }
             return denied ? FormatVersion.DENIED_LETTERS : ANY_FORMAT;
         }
 
@@ -1040,7 +1068,13 @@ public sealed interface Command {
 
         @Override
         public void write(ByteWriter out) {
-            out.string(clientId).varLong(epoch).varInt(packetId | (invalid ? INVALID : 0) | (denied ? DENIED : 0));
+            int flagged = packetId | (invalid ? INVALID : 0) | (denied ? DENIED : 0);
+            out.string(clientId).varLong(epoch);
+            if (content == null) {
+                out.varInt(flagged);
+            } else {
+                out.varInt(flagged | WITH_CONTENT | (content.dup ? DUP : 0)).i32(content.fingerprint);
+            }
         }
 
         static ReceiveQos2 read(ByteReader in) {
@@ -1048,7 +1082,12 @@ public sealed interface Command {
             long epoch = in.varLong();
             int flagged = in.varInt();
             return new ReceiveQos2(
-                    clientId, epoch, flagged & ~(INVALID | DENIED), (flagged & INVALID) != 0, (flagged & DENIED) != 0);
+                    clientId,
+                    epoch,
+                    flagged & PACKET_ID,
+                    (flagged & INVALID) != 0,
+                    (flagged & DENIED) != 0,
+                    (flagged & WITH_CONTENT) == 0 ? null : new Content(in.i32(), (flagged & DUP) != 0));
         }
     }
 
@@ -1066,6 +1105,32 @@ public sealed interface Command {
 
         static ReleaseQos2 read(ByteReader in) {
             return new ReleaseQos2(in.string(), in.varLong(), in.varInt());
+        }
+    }
+
+    /**
+     * Records that the client has freed the Packet Identifiers of the outgoing QoS 2 messages below a sequence. The
+     * connection sends them only afterwards, so the next one knows which identifiers it must free, and which belong to a
+     * flow. Returns {@link Result.Done}, or {@link Result.Fenced}.
+     */
+    record RecordFreeIds(String clientId, long epoch, long belowSequence) implements Command {
+        @Override
+        public CommandType type() {
+            return CommandType.RECORD_FREE_IDS;
+        }
+
+        @Override
+        public int formatMin() {
+            return FormatVersion.UNCERTAIN_QOS_2;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(clientId).varLong(epoch).varLong(belowSequence);
+        }
+
+        static RecordFreeIds read(ByteReader in) {
+            return new RecordFreeIds(in.string(), in.varLong(), in.varLong());
         }
     }
 

@@ -22,6 +22,7 @@ public enum CommandType {
     FETCH(8),
     RECEIVE_QOS2(9),
     RELEASE_QOS2(10),
+    RECORD_FREE_IDS(171),
     ADVANCE_WATERMARK(11),
     STORE_RETAINED(12),
     DELETE_RETAINED(235),
@@ -260,6 +261,7 @@ public enum CommandType {
             case WITHHOLD -> Command.Withhold.read(in);
             case RECEIVE_QOS2 -> Command.ReceiveQos2.read(in);
             case RELEASE_QOS2 -> Command.ReleaseQos2.read(in);
+            case RECORD_FREE_IDS -> Command.RecordFreeIds.read(in);
             case ADVANCE_WATERMARK -> Command.AdvanceWatermark.read(in);
             case STORE_RETAINED -> Command.StoreRetained.read(in, tag);
             case DELETE_RETAINED -> Command.DeleteRetained.read(in);

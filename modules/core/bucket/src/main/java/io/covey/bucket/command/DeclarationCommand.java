@@ -108,18 +108,23 @@ public sealed interface DeclarationCommand extends Command.SharedBase {
      * Starts or continues to count what a rewind would send from one queue of a group. The caller repeats it until the
      * {@link Result.HistoryCounted} is complete. Returns {@link Result.Fenced} if too many counts are running.
      *
-     * @param id negative, unlike the id of a rewind
+     * @param id negative for a preview, or the id of a rewind that has started, to count what that one sends
      */
     record CountHistory(QueueName queue, long id, HistoryRange range) implements DeclarationCommand {
         public CountHistory {
-            if (id >= 0) {
-                throw new IllegalArgumentException("the id of a count must be negative: " + id);
+            if (id == 0) {
+                throw new IllegalArgumentException("the id of a count must not be 0");
             }
         }
 
         @Override
         public CommandType type() {
             return CommandType.COUNT_HISTORY;
+        }
+
+        @Override
+        public int formatMin() {
+            return id < 0 ? ANY_FORMAT : FormatVersion.COUNTED_REWINDS;
         }
 
         @Override

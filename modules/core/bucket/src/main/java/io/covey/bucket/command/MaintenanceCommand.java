@@ -4,7 +4,9 @@ import io.covey.bucket.chunk.QueuePart;
 import io.covey.bucket.chunk.SpilledEntry;
 import io.covey.bucket.model.DelayedKey;
 import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.model.migration.ImportItem;
+import io.covey.bucket.model.recall.RecallScope;
 import io.covey.bucket.model.recall.RecallSelector;
 import io.covey.bucket.numbering.MessageFingerprint;
 import io.covey.protocol.ByteReader;
@@ -478,10 +480,28 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
      * @param delayed whether to search the delayed messages instead of the queues
      * @param dryRun whether to only count
      */
-    record Recall(long id, RecallSelector messages, SessionSelection sessions, boolean delayed, boolean dryRun)
+    record Recall(
+            long id,
+            RecallSelector messages,
+            SessionSelection sessions,
+            boolean delayed,
+            boolean dryRun,
+            RecallScope scope)
             implements MaintenanceCommand {
         /** Stands for a literal asterisk in the pattern of sessions. No client id has it [MQTT-1.5.4-2]. */
         public static final char ASTERISK = '\0';
+
+        private static final List<RecallScope> SCOPES = List.of(RecallScope.values());
+
+        /** Returns whether the recall applies to a session. A bridge must be named, and a sink's rows are no messages. */
+        public boolean selects(String sessionId) {
+            return sessions.matchesClientId(sessions.pattern() ? sessionId.replace('*', ASTERISK) : sessionId)
+                    && switch (SessionKind.of(sessionId)) {
+                        case CLIENT -> true;
+                        case BRIDGE -> SessionKind.of(sessions.clientIds()) == SessionKind.BRIDGE;
+                        case BRIDGE_DEAD_LETTERS, SINK_QUEUE, WITHHELD, LOOPBACK -> false;
+                    };
+        }
 
         @Override
         public CommandType type() {
@@ -489,13 +509,23 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         }
 
         @Override
+        public int formatMin() {
+            return scope == RecallScope.SWEPT ? ANY_FORMAT : FormatVersion.RECALL_RULES;
+        }
+
+        @Override
         public void write(ByteWriter out) {
             sessions.write(messages.write(out.i64(id)));
-            out.bool(delayed).bool(dryRun);
+            out.bool(delayed).u8((SCOPES.indexOf(scope) << 1) | (dryRun ? 1 : 0));
         }
 
         public static Recall read(ByteReader in) {
-            return new Recall(in.i64(), RecallSelector.read(in), SessionSelection.read(in), in.bool(), in.bool());
+            long id = in.i64();
+            RecallSelector messages = RecallSelector.read(in);
+            SessionSelection sessions = SessionSelection.read(in);
+            boolean delayed = in.bool();
+            int flags = in.u8();
+            return new Recall(id, messages, sessions, delayed, (flags & 1) != 0, SCOPES.get(flags >> 1));
         }
     }
 

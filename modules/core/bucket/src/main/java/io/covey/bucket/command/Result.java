@@ -89,6 +89,8 @@ public sealed interface Result {
      *     may have sent them; 0 if there are none
      * @param withheld the state of the withheld messages, or null if there are none
      * @param cursors the subscriptions whose retained messages are not all queued yet
+     * @param staleIdsFrom the sequence from which the client may hold the Packet Identifiers of QoS 2 flows that the
+     *     session does not know, or 0; see {@link Command.RecordFreeIds}
      */
     record SessionOpened(
             long epoch,
@@ -102,7 +104,8 @@ public sealed interface Result {
             List<ShareProgress> shares,
             long parkedBelow,
             @Nullable WithheldState withheld,
-            List<RetainedCursor> cursors)
+            List<RetainedCursor> cursors,
+            long staleIdsFrom)
             implements Result {
         /** Creates the result for a session that has no withheld messages, and awaits no retained ones. */
         public SessionOpened(
@@ -128,7 +131,8 @@ public sealed interface Result {
                     shares,
                     parkedBelow,
                     null,
-                    List.of());
+                    List.of(),
+                    0);
         }
 
         /** Creates the result for a session without Shared Subscriptions. */
@@ -1105,8 +1109,20 @@ public sealed interface Result {
      *
      * @param counts what the recall has found since its previous result
      * @param dispatched the connections that have messages to fetch now
+     * @param sentTo the clients that may have one of the messages that {@code counts} has as sent
+     * @param withdrawn the recalled messages that connections have, and may not have sent yet
      */
-    record Recalled(State state, RecallCounts counts, QueuesLoaded dispatched) implements Result {
+    record Recalled(
+            State state, RecallCounts counts, QueuesLoaded dispatched, List<String> sentTo, List<Withdrawn> withdrawn)
+            implements Result {
+        /** Creates a result that names no client. */
+        public Recalled(State state, RecallCounts counts, QueuesLoaded dispatched) {
+            this(state, counts, dispatched, List.of(), List.of());
+        }
+
+        /** The sequences that one connection must skip, unless it has sent them. */
+        public record Withdrawn(QueuesLoaded.Consumer consumer, List<Long> sequences) {}
+
         /** The ordinals are serialized, so do not reorder the constants. */
         public enum State {
             DONE,

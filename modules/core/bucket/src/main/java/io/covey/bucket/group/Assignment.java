@@ -103,6 +103,9 @@ final class Assignment {
         GroupHistory history = queue.history();
         if (from.isExpired(entry, nowMillis)) { // [MQTT-3.3.2-5]
             from.reportExpired(entry.held().message());
+            if (history != null && Loan.isRewound(entry)) {
+                history.countDropped();
+            }
             from.drop(entry);
         } else if (history != null && Loan.isRewound(entry)) { // set aside, it would count towards the group's limits
             history.countSkipped();

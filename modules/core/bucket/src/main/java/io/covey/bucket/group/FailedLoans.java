@@ -123,7 +123,9 @@ final class FailedLoans {
         GroupDeadLetter letter = effect.letter();
         QueuedMessage entry = Loan.entryOf(new RefCountedMessage(letter.message()), letter.tag());
         queue.waiting().hold(entry);
-        if (effect.repeatable()) {
+        if (loan.recalled) {
+            queue.dropRecalled(entry);
+        } else if (effect.repeatable()) {
             queue.waiting().putLast(queue.waiting().markSent(entry));
         } else {
             DropReport.Cause cause =

@@ -10,11 +10,12 @@ import io.covey.bucket.model.GroupSize;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QueueOverflow;
+import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.bucket.queue.Backlog;
 import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueuedMessage;
+import io.covey.bucket.queue.RecallableQueue;
 import io.covey.bucket.queue.SpillIndex;
-import io.covey.bucket.queue.SpillableQueue;
 import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.Message;
 import io.covey.protocol.topic.Namespace;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * The messages that wait in one queue of a group, and their accounting. The limits apply to new messages only: returned
  * ones are requeued even if the queue is full, since their publisher has been acknowledged.
  */
-public final class GroupBacklog implements SpillableQueue {
+public final class GroupBacklog implements RecallableQueue {
     private static final int[] NO_IDS = {};
 
     private final QueueName name;
@@ -82,6 +83,7 @@ public final class GroupBacklog implements SpillableQueue {
         this.owner = owner;
     }
 
+    @Override
     public QueueName name() {
         return name;
     }
@@ -328,6 +330,16 @@ public final class GroupBacklog implements SpillableQueue {
     /** Records the outcome of a tracked message. The member is empty unless one has ended the delivery. */
     void recordOutcome(String member, Message message, String reason) {
         memoryAccount.outcomes().record(member, name.name(), message, reason);
+    }
+
+    @Override
+    public void recordRecalled(QueuedMessage entry) {
+        recordOutcome("", entry.held().message(), DeliveryOutcome.CANCELLED);
+    }
+
+    @Override
+    public void reportRecalled(long count) {
+        memoryAccount.drops().record(new DropReport(name.name(), DropReport.Cause.CANCELLED, 0, "", count));
     }
 
     /** Returns the charged entry that replaces a loan's entry, so that its outcome says that a member may have it. */

@@ -24,6 +24,7 @@ import io.covey.protocol.Message;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,7 @@ final class GroupQueue implements GroupBacklog.Owner {
     private static final int OPEN = 1;
     private static final int ABANDONED = 2;
     private static final int HISTORY = 4;
+    private static final int HISTORY_RECALLS = 8;
 
     final QueueLoans loans;
 
@@ -358,8 +360,28 @@ final class GroupQueue implements GroupBacklog.Owner {
         touch();
     }
 
-    /** Puts a returned message at the front of the backlog that it came from. */
+    /** Drops the message of a recalled loan that has ended without an acknowledgement. */
+    void dropRecalled(QueuedMessage lent) {
+        QueuedMessage sent = waiting.markSent(lent);
+        waiting.recordRecalled(sent);
+        waiting.drop(sent);
+        waiting.reportRecalled(1);
+    }
+
+    /** Returns {@link #backlogs}, and that of the rewind. */
+    List<GroupBacklog> allBacklogs() {
+        return rewound == null
+                ? backlogs()
+                : Stream.concat(backlogs().stream(), Stream.of(rewound.backlog()))
+                        .toList();
+    }
+
+    /** Puts a returned message at the front of the backlog that it came from, unless it is recalled. */
     void requeue(Loan loan) {
+        if (loan.recalled) {
+            dropRecalled(loan.entry());
+            return;
+        }
         GroupBacklog ahead = rewound != null && Loan.isRewound(loan.entry()) ? rewound.backlog() : front();
         (loan.setAside ? setAside() : ahead).putFirst(waiting.markSent(loan.entry()));
         reviewing |= loan.setAside;
@@ -535,7 +557,11 @@ final class GroupQueue implements GroupBacklog.Owner {
         policy.write(out);
         others.write(out);
         GroupDeclaration.write(declaration, out);
-        out.u8((open ? OPEN : 0) | (abandoned == null ? 0 : ABANDONED) | (history == null ? 0 : HISTORY));
+        boolean withRecalls = history != null && history.hasRecalls();
+        out.u8((open ? OPEN : 0)
+                | (abandoned == null ? 0 : ABANDONED)
+                | (history == null ? 0 : HISTORY)
+                | (withRecalls ? HISTORY_RECALLS : 0));
         if (abandoned != null) {
             out.varLong(abandoned.lastLetter);
         }
@@ -565,7 +591,7 @@ final class GroupQueue implements GroupBacklog.Owner {
         loans.read(snapshot);
         if ((flags & HISTORY) != 0) {
             keepHistory(Objects.requireNonNull(declaration).history());
-            Objects.requireNonNull(history).read(snapshot);
+            Objects.requireNonNull(history).read(snapshot, (flags & HISTORY_RECALLS) != 0);
             Objects.requireNonNull(rewound).backlog().readWaiting(snapshot);
         }
     }

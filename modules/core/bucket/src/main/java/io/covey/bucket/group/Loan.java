@@ -32,6 +32,8 @@ final class Loan {
     /** Stores {@link #overdue} beside the state. */
     private static final int OVERDUE = 0x80;
 
+    private static final int RECALLED = 0x40;
+
     /** The ordinals are serialized, so do not reorder the constants. */
     enum State {
         /** The message returns to the queue when the connection ends. */
@@ -54,6 +56,9 @@ final class Loan {
 
     /** Whether the message has been unacknowledged for so long that it no longer locks its key. */
     boolean overdue;
+
+    /** Whether an operator has recalled the message, so that it is dropped if it returns. */
+    boolean recalled;
 
     /** Null while the outbox or the session has the message. */
     @Nullable
@@ -137,7 +142,9 @@ final class Loan {
 
     void write(QueueEncoder snapshot) {
         snapshot.out().varLong(sequence).varInt(slot).varLong(bytes).bool(setAside);
-        snapshot.out().u8(state.ordinal() | (overdue ? OVERDUE : 0)).varLong(transfer);
+        snapshot.out()
+                .u8(state.ordinal() | (overdue ? OVERDUE : 0) | (recalled ? RECALLED : 0))
+                .varLong(transfer);
         snapshot.entry(entry);
     }
 
@@ -145,7 +152,8 @@ final class Loan {
         ByteReader in = snapshot.in();
         Loan loan = new Loan(in.varLong(), in.varInt(), in.varLong(), in.bool());
         int state = in.u8();
-        loan.state = State.values()[state & ~OVERDUE];
+        loan.state = State.values()[state & ~(OVERDUE | RECALLED)];
+        loan.recalled = (state & RECALLED) != 0;
         loan.overdue = (state & OVERDUE) != 0;
         loan.transfer = in.varLong();
         loan.entry = snapshot.entry();

@@ -9,8 +9,11 @@ import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.RefCountedMessage;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.QueueName;
+import io.covey.bucket.model.recall.RecallRule;
+import io.covey.bucket.model.recall.RecallSelector;
 import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueueEncoder;
 import io.covey.bucket.queue.QueuedMessage;
@@ -24,6 +27,7 @@ import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +67,9 @@ public final class GroupHistory {
     /** How many messages of the rewind no member has accepted. */
     private long skipped;
 
+    /** Oldest first. The list is replaced instead of modified, because reads from disk share it. */
+    private List<HistoryWindow.Recalled> recalled = List.of();
+
     /** Takes the messages of a rewind. */
     public interface Reader {
         /** Returns whether the next messages should be read. */
@@ -98,6 +105,7 @@ public final class GroupHistory {
         return BYTES
                 + 2L * stored.name().name().length()
                 + rewinding.bytes()
+                + recalled.stream().mapToLong(each -> each.rule().bytes()).sum()
                 + counts.stream().mapToLong(HistoryScan::bytes).sum();
     }
 
@@ -145,9 +153,31 @@ public final class GroupHistory {
         lentStamp = Math.max(lentStamp, entry.order());
     }
 
-    private HistoryScan scan(long id, HistoryRange range, long nowMillis) {
+    /**
+     * Keeps rewinds from delivering the messages that a recall removes from the backlog.
+     *
+     * @param firstStamp the oldest of them that later ones have overtaken, or any stamp above those that were lent
+     */
+    public void exclude(RecallSelector selector, long firstStamp) {
+        HistoryWindow.Recalled added = new HistoryWindow.Recalled(
+                Math.min(lentStamp, firstStamp - 1), new RecallRule(selector, true, lastStamp));
+        setRecalled(Stream.concat(recalled.stream(), Stream.of(added)).toList());
+    }
+
+    private void setRecalled(List<HistoryWindow.Recalled> next) {
+        memory.add(-ownBytes());
+        recalled = next;
+        memory.add(ownBytes());
+    }
+
+    public boolean hasRecalls() {
+        return !recalled.isEmpty();
+    }
+
+    /** Creates a scan that ends at {@code lastMax} at the latest. */
+    private HistoryScan scan(long id, HistoryRange range, long lastMax, long nowMillis) {
         long fromMillis = Math.max(range.fromMillis(), nowMillis - 1_000 * settings.seconds());
-        long last = Math.min(lentStamp, (range.untilMillis() + 1) * STAMPS_PER_MILLI - 1);
+        long last = Math.min(lastMax, (range.untilMillis() + 1) * STAMPS_PER_MILLI - 1);
         return new HistoryScan(
                 new HistoryWindow(id, Math.max(0, fromMillis * STAMPS_PER_MILLI - 1), last, range.filter()));
     }
@@ -162,7 +192,7 @@ public final class GroupHistory {
             memory.add(-ownBytes());
             rewind = next;
             skipped = 0;
-            rewinding = scan(next.id(), next.range(), nowMillis);
+            rewinding = scan(next.id(), next.range(), lentStamp, nowMillis);
             memory.add(ownBytes());
             if (next.isCancellation()) {
                 reader.cancel();
@@ -182,7 +212,7 @@ public final class GroupHistory {
             return false;
         }
         long before = rewinding.matched();
-        rewinding.step(stored.backlog(), nowMillis, entry -> {
+        rewinding.step(stored.backlog(), recalled, nowMillis, entry -> {
             reader.requeue(entry, nowMillis);
             return reader.wantsMore();
         });
@@ -196,20 +226,35 @@ public final class GroupHistory {
         skipped++;
     }
 
-    /** Starts or continues a count. A complete one is forgotten. */
+    /** Records that the reader has dropped a message of the rewind, because it has expired or was recalled. */
+    public void countDropped() {
+        if (memory.hasFormat(FormatVersion.COUNTED_REWINDS)) {
+            rewinding.unmatch();
+        }
+    }
+
+    /**
+     * Starts or continues a count. A complete one is forgotten.
+     *
+     * @param id negative for a preview. A positive one counts up to where the rewind with this id ends
+     */
     public Result count(long id, HistoryRange range, long nowMillis) {
-        HistoryScan count = findCount(id);
+        if (id > rewind.id()) {
+            return new Result.HistoryCounted(0, false); // the home has yet to pass the rewind to this part
+        }
+        long scanId = id < 0 ? id : -id;
+        HistoryScan count = findCount(scanId);
         if (count == null) {
             if (counts.size() >= COUNTS_MAX) {
                 return EmptyResults.FENCED;
             }
-            count = scan(id, range, nowMillis);
+            count = scan(scanId, range, id < 0 ? lentStamp : rewinding.window().last(), nowMillis);
             counts.add(count);
             memory.add(count.bytes());
         }
         count.polledAtMillis = nowMillis;
         if (!stored.isPurging()) {
-            count.step(stored.backlog(), nowMillis, entry -> true);
+            count.step(stored.backlog(), recalled, nowMillis, entry -> true);
             stored.backlog().requestRead();
         }
         if (count.isComplete()) {
@@ -241,7 +286,13 @@ public final class GroupHistory {
             if (range != null) {
                 long keepBytes = scan == rewinding ? Math.clamp(bytesMax, 1, READ_AHEAD_BYTES) : 0;
                 RunSize size = new RunSize(stored.bytes(), 0, 0);
-                return QueueRead.ofHistory(stored.name(), range, size, keepBytes, nowMillis, scan.window());
+                return QueueRead.ofHistory(
+                        stored.name(),
+                        range,
+                        size,
+                        keepBytes,
+                        nowMillis,
+                        scan.window().excluding(recalled));
             }
         }
         return null;
@@ -267,6 +318,10 @@ public final class GroupHistory {
                 .toList()
                 .forEach(this::forget);
         stored.tick(nowMillis);
+        long trimmedBelow = (nowMillis - REWIND_TOLERANCE * 1_000L * settings.seconds()) * STAMPS_PER_MILLI;
+        if (hasRecalls() && recalled.getFirst().rule().orderMax() < trimmedBelow) {
+            setRecalled(List.copyOf(recalled.subList(1, recalled.size())));
+        }
     }
 
     /** Returns when the next Tick has work. */
@@ -294,10 +349,13 @@ public final class GroupHistory {
         HistoryScan.write(out, rewinding);
         ListCodec.write(counts, HistoryScan::write, out);
         stored.write(snapshot);
+        if (hasRecalls()) {
+            ListCodec.write(recalled, HistoryWindow.Recalled::write, out);
+        }
     }
 
     /** Fills this new history with what {@link #write} wrote. */
-    public void read(QueueDecoder snapshot) {
+    public void read(QueueDecoder snapshot, boolean withRecalls) {
         ByteReader in = snapshot.in();
         memory.add(-ownBytes());
         otherBytes = in.varLong();
@@ -310,5 +368,8 @@ public final class GroupHistory {
         memory.add(ownBytes());
         updateLimits();
         stored.read(snapshot);
+        if (withRecalls) {
+            setRecalled(ListCodec.read(in, HistoryWindow.Recalled::read));
+        }
     }
 }

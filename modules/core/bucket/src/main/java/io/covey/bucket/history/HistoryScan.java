@@ -41,6 +41,11 @@ final class HistoryScan {
         return matched;
     }
 
+    /** Reverts the count of a match that was dropped before its delivery. */
+    void unmatch() {
+        matched = Math.max(0, matched - 1);
+    }
+
     boolean isComplete() {
         return window.after() >= window.last();
     }
@@ -58,16 +63,19 @@ final class HistoryScan {
      *
      * @param taker receives each match, and returns whether it takes another
      */
-    void step(Backlog history, long nowMillis, Predicate<QueuedMessage> taker) {
+    void step(Backlog history, List<HistoryWindow.Recalled> recalled, long nowMillis, Predicate<QueuedMessage> taker) {
+        HistoryWindow selection = window.excluding(recalled);
+        Predicate<QueuedMessage> selected =
+                entry -> selection.matches(entry.held().message(), entry.order(), nowMillis);
         SpilledQueue spilled = history.spilled();
-        if (passes(history.head(), nowMillis, taker)
-                && (spilled == null || (nextOnDisk(history) == null && passes(spilled.tail(), nowMillis, taker)))) {
+        if (passes(history.head(), selected, taker)
+                && (spilled == null || (nextOnDisk(history) == null && passes(spilled.tail(), selected, taker)))) {
             moveTo(window.last());
         }
     }
 
     /** Returns whether the scan has reached the end of the entries. */
-    private boolean passes(EntryRing entries, long nowMillis, Predicate<QueuedMessage> taker) {
+    private boolean passes(EntryRing entries, Predicate<QueuedMessage> selected, Predicate<QueuedMessage> taker) {
         int next = firstUnpassed(entries);
         int end = Math.min(entries.size(), next + STEP_ENTRIES_MAX);
         long reached = window.after();
@@ -75,7 +83,7 @@ final class HistoryScan {
         for (; next < end && wanted && reached < window.last(); next++) {
             QueuedMessage entry = Objects.requireNonNull(entries.at(next));
             reached = entry.order();
-            if (reached <= window.last() && window.matches(entry.held().message(), nowMillis)) {
+            if (reached <= window.last() && selected.test(entry)) {
                 matched++;
                 wanted = taker.test(entry);
             }

@@ -50,6 +50,9 @@ public record LoanGrant(
     /** Announces {@link #retries} in the encoding. */
     private static final int WITH_RETRIES = 32;
 
+    /** An operator has recalled a loan, so the connection must return what it has not sent. */
+    public static final int RECALLED = 64;
+
     public boolean has(int flag) {
         return (flags & flag) != 0;
     }

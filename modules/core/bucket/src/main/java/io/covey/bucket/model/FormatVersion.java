@@ -33,6 +33,15 @@ public final class FormatVersion {
     /** A group keeps its owner while it has dead letters, and an operator can change the owner. */
     public static final int KEPT_GROUP_OWNERS = 16;
 
+    /** A session records that its client's QoS 2 state may differ from its own, and fingerprints incoming publishes. */
+    public static final int UNCERTAIN_QOS_2 = 16;
+
+    /** A recall takes effect with its first command, covers groups, and leaves its rule where it would need many gaps. */
+    public static final int RECALL_RULES = 16;
+
+    /** The messages of a rewind can be counted after it has started. */
+    public static final int COUNTED_REWINDS = 16;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 16;
 

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -126,6 +127,16 @@ public final class Backlog {
             return broadcasts.first();
         }
         return head.isEmpty() ? null : head.at(0);
+    }
+
+    /** Returns whether {@link #first} is recalled for a client. The caller must then drop it. */
+    boolean isFirstRecalled(QueuedMessage first, String clientId) {
+        OptionalLong recalledBy =
+                broadcasts != null && isBroadcastBefore(0) ? broadcasts.recallOfFirst() : OptionalLong.empty();
+        RecallGate gate = spillIndex.recallGate();
+        return (gate != null && gate.takes(clientId, first, recalledBy))
+                || recalledBy.isPresent()
+                || first.isRecalled();
     }
 
     /** Returns the newest entry, or null if there is none or it is on disk. */

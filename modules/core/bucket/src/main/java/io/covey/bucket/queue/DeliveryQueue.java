@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * or by the session's own {@link QueueLimits}. Dispatched entries are also bounded by the session's window,
  * {@link DeliveryBudget#SESSION_BYTES_MAX}, the {@link DeliveryBudget} and the number of Packet Identifiers.
  */
-public final class DeliveryQueue implements SpillableQueue {
+public final class DeliveryQueue implements RecallableQueue {
     /** Dispatched rows cannot spill, and a sink whose target is down keeps this much in each of its queues. */
     private static final long SINK_DISPATCHED_BYTES_MAX = 1L << 20;
 
@@ -94,6 +94,11 @@ public final class DeliveryQueue implements SpillableQueue {
 
     public String clientId() {
         return clientId;
+    }
+
+    @Override
+    public QueueName name() {
+        return new QueueName(clientId, false);
     }
 
     @Override
@@ -297,7 +302,7 @@ public final class DeliveryQueue implements SpillableQueue {
         return Math.max(1, Math.min(bytesMax - windowBytes(), averageBytes * (window - inWindow())));
     }
 
-    /** Dispatches waiting entries until the window is full, dropping expired ones. */
+    /** Dispatches waiting entries until the window is full, dropping expired and recalled ones. */
     @SuppressWarnings("LoopConditionChecker") // without a window, nothing is dispatched or dropped
     public void dispatchWaiting(int window, long nowMillis, List<QueueEntry> out) {
         if (waiting.hasBroadcasts()
@@ -307,9 +312,13 @@ public final class DeliveryQueue implements SpillableQueue {
         }
         waiting.requestRead();
         long first = nextSequence();
+        int recalled = 0;
         while (window > 0) {
             QueuedMessage next = waiting.first();
-            if (next != null && isExpired(next, nowMillis)) { // [MQTT-3.3.2-5]
+            if (next != null && waiting.isFirstRecalled(next, clientId)) {
+                dropRecalled(waiting.removeFirst());
+                recalled++;
+            } else if (next != null && isExpired(next, nowMillis)) { // [MQTT-3.3.2-5]
                 dropExpired(waiting.removeFirst());
             } else if (!canDispatch(window)) {
                 break;
@@ -319,7 +328,26 @@ public final class DeliveryQueue implements SpillableQueue {
                 dispatchFirst();
             }
         }
+        if (recalled > 0) {
+            reportRecalled(recalled);
+        }
         dispatched.list(first, out);
+    }
+
+    /** Releases a recalled entry that was removed from the backlog. The caller must report it. */
+    public void dropRecalled(QueuedMessage entry) {
+        recordRecalled(entry);
+        discard(entry);
+    }
+
+    @Override
+    public void recordRecalled(QueuedMessage entry) {
+        outcomes().record(entry, DeliveryOutcome.CANCELLED, false);
+    }
+
+    @Override
+    public void reportRecalled(long count) {
+        drops().reportRecalled(count);
     }
 
     private void dispatchFirst() {
@@ -455,6 +483,11 @@ public final class DeliveryQueue implements SpillableQueue {
     }
 
     void requeue(QueuedMessage entry) {
+        if (entry.isRecalled()) {
+            dropRecalled(entry);
+            reportRecalled(1);
+            return;
+        }
         waiting.addFirst(entry);
         trackExpiry(entry);
     }
@@ -538,9 +571,7 @@ public final class DeliveryQueue implements SpillableQueue {
         dispatched.readEntries(snapshot);
         dispatched.forEachMessage((entry, sequence) -> charge(entry));
         long bytesOnDisk = waiting.read(
-                new QueueName(clientId, false),
-                snapshot,
-                snapshot.isDormant() ? entry -> bytes += entry.queueBytes() : this::charge);
+                name(), snapshot, snapshot.isDormant() ? entry -> bytes += entry.queueBytes() : this::charge);
         bytes += bytesOnDisk;
         Withholding state = waiting.withholding();
         if (state != null) {

@@ -205,6 +205,24 @@ final class DispatchedMessages {
         return entry;
     }
 
+    /**
+     * Replaces the entry of a sequence by a placeholder, so that no connection resends it. The client may hold the Packet
+     * Identifier of a QoS 2 message, so that placeholder releases it.
+     */
+    void withdraw(long sequence) {
+        QueuedMessage entry = Objects.requireNonNull(find(sequence));
+        boolean releases = entry.qos() == QoS.EXACTLY_ONCE;
+        QueuedMessage placeholder = QueuedMessage.placeholder(releases, account.nowMillis());
+        hasParkedQos2 |= releases;
+        if (sequence < lowestSequence) {
+            addStraggler(sequence, placeholder);
+        } else {
+            ring.replace((int) (sequence - lowestSequence), placeholder);
+        }
+        count(placeholder, 1);
+        count(entry, -1);
+    }
+
     private void trim() {
         while (!ring.isEmpty() && ring.at(0) == null) {
             ring.removeFirst();
@@ -267,7 +285,11 @@ final class DispatchedMessages {
 
     /** Visits the entries except placeholders, with their sequences, oldest first. */
     void forEachMessage(ObjLongConsumer<QueuedMessage> action) {
-        stragglers.values().forEach(each -> action.accept(each.entry, each.sequence));
+        for (Straggler each : stragglers.values()) {
+            if (!each.entry.isPlaceholder()) {
+                action.accept(each.entry, each.sequence);
+            }
+        }
         for (int i = 0; i < ring.size(); i++) {
             QueuedMessage entry = ring.at(i);
             if (entry != null && !entry.isPlaceholder()) {

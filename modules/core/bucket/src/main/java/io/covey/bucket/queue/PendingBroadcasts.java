@@ -1,6 +1,7 @@
 package io.covey.bucket.queue;
 
 import io.covey.bucket.chunk.RunFront;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,9 @@ public interface PendingBroadcasts {
     @Nullable
     QueuedMessage first();
 
+    /** Returns the id of the recall whose rule removes the entry that {@link #first} returns, which must not be null. */
+    OptionalLong recallOfFirst();
+
     /** Returns what is known about the oldest message without reading it. There must be one. */
     RunFront front();
 
@@ -37,7 +41,7 @@ public interface PendingBroadcasts {
     /** Removes all messages and returns their count. Reports only the outcomes of tracked ones. */
     int clear(String reason);
 
-    /** Visits the entries in memory, in no particular order. */
+    /** Visits the entries in memory that are not recalled, in no particular order. */
     void forEachInMemory(Consumer<QueuedMessage> action);
 
     /** Places an entry that was added to the session's own backlog after the broadcasts so far. */

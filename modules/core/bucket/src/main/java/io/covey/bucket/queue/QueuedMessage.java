@@ -4,6 +4,8 @@ import io.covey.bucket.chunk.SpilledEntry;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.QueueEntry;
+import io.covey.bucket.model.recall.RecallRule;
+import io.covey.bucket.model.recall.RecallSelector;
 import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
@@ -21,9 +23,12 @@ public final class QueuedMessage {
     private static final int PLACEHOLDER = 4;
     private static final int RETAIN = 8;
     private static final int REPORTED = 16;
+    private static final int RECALLED = 32;
 
     /** A flag in {@link #sendState}. */
     private static final int REPORTED_STATE = 1 << Character.SIZE;
+
+    private static final int RECALLED_STATE = REPORTED_STATE << 1;
 
     /** How long after its expiry a message that was sent just in time can still be acknowledged. */
     private static final long ACKNOWLEDGEMENT_GRACE_MILLIS = 5_000;
@@ -112,14 +117,15 @@ public final class QueuedMessage {
         parkedPacketId = (char) packetId;
     }
 
-    /** Returns the {@link #parkedPacketId} and whether the outcome is recorded, as they are serialized. */
+    /** Returns the {@link #parkedPacketId} with the marks for a recorded outcome and a recall, as they are serialized. */
     int sendState() {
-        return parkedPacketId | (isReported() ? REPORTED_STATE : 0);
+        return parkedPacketId | (isReported() ? REPORTED_STATE : 0) | ((marks & RECALLED) != 0 ? RECALLED_STATE : 0);
     }
 
     void setSendState(int state) {
         parkedPacketId = (char) state;
         mark(REPORTED, (state & REPORTED_STATE) != 0);
+        mark(RECALLED, (state & RECALLED_STATE) != 0);
     }
 
     /** Returns whether the entry has the outcome unconfirmed, and stays only because MQTT requires its redelivery. */
@@ -129,6 +135,26 @@ public final class QueuedMessage {
 
     void markReported() {
         mark(REPORTED, true);
+    }
+
+    /** Marks an entry that a recall could not remove, so that it is dropped instead of being sent for the first time. */
+    public void markRecalled() {
+        mark(RECALLED, true);
+    }
+
+    /** Returns whether a waiting entry is marked as recalled, and no client can have it. */
+    public boolean isRecalled() {
+        return (marks & RECALLED) != 0 && parkedPacketId == 0;
+    }
+
+    /** Returns whether a rule removes this waiting entry. */
+    public boolean isRemovedBy(RecallRule rule) {
+        return rule.removes(verdictOf(rule));
+    }
+
+    /** Returns a rule's verdict for this waiting entry. */
+    public RecallSelector.Verdict verdictOf(RecallRule rule) {
+        return rule.judge(held.message(), parkedPacketId != 0, order);
     }
 
     /** Returns the message for another queue, where it must not get a second outcome. */

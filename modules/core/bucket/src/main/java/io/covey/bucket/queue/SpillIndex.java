@@ -13,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Tracks a bucket's queues with messages on disk. Only its {@link DeletedRuns} are replicated. */
 public final class SpillIndex {
@@ -40,9 +41,20 @@ public final class SpillIndex {
     private long diskBytes;
     private long changes;
     private final DeletedRuns deleted;
+    private @Nullable RecallGate recallGate;
 
     public SpillIndex(MemoryAccount memoryAccount) {
         this.deleted = new DeletedRuns(memoryAccount, this);
+    }
+
+    /** Sets what the queues must consult before they dispatch a waiting entry, or null while no recall is running. */
+    public void setRecallGate(@Nullable RecallGate gate) {
+        recallGate = gate;
+    }
+
+    @Nullable
+    RecallGate recallGate() {
+        return recallGate;
     }
 
     public DeletedRuns deleted() {

@@ -5,6 +5,7 @@ import io.covey.bucket.chunk.QueueRead;
 import io.covey.bucket.chunk.RunSurvey;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.QueueName;
+import io.covey.bucket.model.recall.RecallRule;
 import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.slot.UnorderedList;
 import io.covey.bucket.tenant.TenantSizes;
@@ -66,9 +67,10 @@ public final class SpilledQueue extends UnorderedList.Element {
         return retained != null && !retained.isEmpty();
     }
 
-    /** Returns whether the runs may have to be read without a consumer, to expire or to merge them. */
+    /** Returns whether the runs may have to be read without a consumer, to expire, compact or merge them. */
     public boolean needsReviews() {
         return runs.size() > 1
+                || runs.get(0).isWorthCompacting()
                 || runs.get(0).front().expiresAtMillis() != Message.NEVER
                 || runs.get(0).unconfirmedAtMillis() != Message.NEVER
                 || runs.get(0).rewriteDueMillis() != Message.NEVER;
@@ -226,6 +228,13 @@ public final class SpilledQueue extends UnorderedList.Element {
         }
     }
 
+    /** Leaves the messages that a rule recalls in a run, until they are loaded or the run is compacted. */
+    void addRecall(int index, RecallRule rule) {
+        runs.get(index).addRecall(rule);
+        memoryAccount.add(rule.bytes());
+        spillIndex.expiring().add(this);
+    }
+
     /** Removes a whole run unread. Its tracked messages get their outcomes later, with this reason. */
     public void removeRun(int index, String reason) {
         SpilledRun run = runs.get(index);
@@ -241,7 +250,16 @@ public final class SpilledQueue extends UnorderedList.Element {
 
     private void setRuns(List<SpilledRun> next) {
         memoryAccount.countSpilled(0, next.size() - runs.size());
+        memoryAccount.add(recallBytes(next) - recallBytes(runs));
         runs = List.copyOf(next); // the smallest kind of list
+    }
+
+    private static long recallBytes(List<SpilledRun> runs) {
+        long bytes = 0;
+        for (SpilledRun run : runs) {
+            bytes += run.recallBytes();
+        }
+        return bytes;
     }
 
     /** Passes the runs with tracked messages to the {@link DeletedRuns}. Call it just before {@link #close}. */

@@ -5,10 +5,14 @@ import io.covey.bucket.chunk.RunFront;
 import io.covey.bucket.chunk.RunId;
 import io.covey.bucket.chunk.RunSize;
 import io.covey.bucket.chunk.RunSurvey;
+import io.covey.bucket.model.recall.RecallRule;
 import io.covey.bucket.tenant.TenantSizes;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
+import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Describes consecutive messages of a queue that are on disk. Its size in memory does not depend on their number.
@@ -34,6 +38,7 @@ public final class SpilledRun {
     private static final int TRACKED = 4;
     private static final int WITH_UNCONFIRMED = 8;
     private static final int SPLIT = 16;
+    private static final int WITH_RECALLS = 32;
 
     private static final int NOT_SPLIT = -1;
 
@@ -57,6 +62,8 @@ public final class SpilledRun {
 
     /** For the front of a run that was {@linkplain #splitOff split}: how many more positions its last chunk has. */
     private int padding = NOT_SPLIT;
+
+    private List<RecallRule> recalls = List.of();
 
     SpilledRun(RunId id) {
         rename(id);
@@ -172,7 +179,27 @@ public final class SpilledRun {
 
     /** Returns whether this owner may append to the run. Another one may have appended other messages to it. */
     public boolean isExtensibleBy(long ownWriter) {
-        return writer == ownWriter && !isSplit();
+        return writer == ownWriter && !isSplit() && recalls.isEmpty();
+    }
+
+    /** Returns the rules of the recalls whose messages are still in this run. A load drops them. */
+    public List<RecallRule> recalls() {
+        return recalls;
+    }
+
+    void addRecall(RecallRule rule) {
+        recalls = Stream.concat(recalls.stream(), Stream.of(rule)).toList();
+    }
+
+    long recallBytes() {
+        return recalls.isEmpty()
+                ? 0
+                : recalls.stream().mapToLong(RecallRule::bytes).sum();
+    }
+
+    /** Returns whether to rewrite the run without its recalled messages. That must not copy many shared ones. */
+    public boolean isWorthCompacting() {
+        return !recalls.isEmpty() && sharedBytes() <= queueBytes / EXPIRING_DIVISOR;
     }
 
     /** Returns the positions after the end of a split run that are in its last chunk. */
@@ -192,6 +219,7 @@ public final class SpilledRun {
         front.latestExpiryMillis = latestExpiryMillis;
         front.expiresInOrder = expiresInOrder;
         front.tracked = tracked;
+        front.recalls = recalls;
         front.unconfirmedAtMillis = unconfirmedAtMillis;
         front.addTenants(tenants, 1);
         addTenants(piece.tenants(), -1);
@@ -237,6 +265,7 @@ public final class SpilledRun {
                 | (tenants.isEmpty() ? 0 : WITH_TENANTS)
                 | (tracked ? TRACKED : 0)
                 | (isSplit() ? SPLIT : 0)
+                | (recalls.isEmpty() ? 0 : WITH_RECALLS)
                 | (unconfirmedAtMillis == Message.NEVER ? 0 : WITH_UNCONFIRMED));
         if (unconfirmedAtMillis != Message.NEVER) {
             out.varLong(unconfirmedAtMillis);
@@ -246,6 +275,9 @@ public final class SpilledRun {
         }
         if (isSplit()) {
             out.varInt(padding);
+        }
+        if (!recalls.isEmpty()) {
+            ListCodec.write(recalls, RecallRule::write, out);
         }
     }
 
@@ -264,6 +296,7 @@ public final class SpilledRun {
         run.tenants = (flags & WITH_TENANTS) == 0 ? TenantSizes.NONE : TenantSizes.read(in);
         run.tracked = (flags & TRACKED) != 0;
         run.padding = (flags & SPLIT) == 0 ? NOT_SPLIT : in.varInt();
+        run.recalls = (flags & WITH_RECALLS) == 0 ? List.of() : ListCodec.read(in, RecallRule::read);
         return run;
     }
 }

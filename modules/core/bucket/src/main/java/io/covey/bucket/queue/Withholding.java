@@ -238,7 +238,10 @@ public final class Withholding {
         Backlog backlog = store.backlog();
         QueuedMessage next = backlog.first();
         for (; next != null && next.order() < generation; next = backlog.first()) {
-            if (next.isExpired(nowMillis)) { // [MQTT-3.3.2-5]
+            if (backlog.isFirstRecalled(next, queue.clientId())) {
+                store.dropRecalled(backlog.removeFirst());
+                store.reportRecalled(1);
+            } else if (next.isExpired(nowMillis)) { // [MQTT-3.3.2-5]
                 store.dropExpired(backlog.removeFirst());
             } else if (queue.hasWindowSpace(next.queueBytes(), window)) {
                 queue.dispatchAhead(backlog.removeFirst());

@@ -9,16 +9,22 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.command.Result.Recalled.State;
 import io.covey.bucket.command.SessionSelection;
 import io.covey.bucket.delayed.DelayedStore;
+import io.covey.bucket.group.GroupRecall;
+import io.covey.bucket.group.Groups;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.DelayedKey;
 import io.covey.bucket.model.DelayedMessage;
+import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.recall.RecallCounts;
+import io.covey.bucket.model.recall.RecallRule;
 import io.covey.bucket.model.recall.RecallSelector;
 import io.covey.bucket.model.recall.RecallSelector.Verdict;
 import io.covey.bucket.outbox.Outbox;
-import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.queue.QueueRecall;
 import io.covey.bucket.queue.QueuedMessage;
+import io.covey.bucket.queue.RecallGate;
+import io.covey.bucket.queue.RecallableQueue;
+import io.covey.bucket.queue.SpillIndex;
 import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionState;
 import io.covey.bucket.session.SessionTable;
@@ -34,14 +40,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
- * The unfinished recalls of a bucket. A recall removes its messages, so nothing of it remains when it is done, and no
- * publish or delivery checks for one. It continues only while its sender repeats {@link MaintenanceCommand.Recall}.
+ * The unfinished recalls of a bucket (ADR 0051). From its first command on, a recall keeps its messages from being
+ * dispatched. Its sender repeats {@link MaintenanceCommand.Recall} to have it visit the sessions and to collect its
+ * counts. If the sender stops, Ticks complete it.
  */
-public final class Recalls {
+public final class Recalls implements RecallGate {
     /** The most unfinished recalls. Replay depends on this value, and on the timeouts. */
     public static final int JOBS_MAX = 64;
 
@@ -54,18 +63,28 @@ public final class Recalls {
     private static final long STALLED_MILLIS = 30_000;
 
     private final MemoryAccount memoryAccount;
+    private final SpillIndex spillIndex;
     private final SessionTable sessions;
+    private final Groups groups;
     private final DelayedStore delayed;
     private final Outbox outbox;
     private final Surveys surveys;
     private final Map<Long, RecallJob> jobs = new LinkedHashMap<>();
 
-    public Recalls(MemoryAccount memoryAccount, SessionTable sessions, DelayedStore delayed, Outbox outbox) {
+    public Recalls(
+            MemoryAccount memoryAccount,
+            SpillIndex spillIndex,
+            SessionTable sessions,
+            Groups groups,
+            DelayedStore delayed,
+            Outbox outbox) {
         this.memoryAccount = memoryAccount;
+        this.spillIndex = spillIndex;
         this.sessions = sessions;
+        this.groups = groups;
         this.delayed = delayed;
         this.outbox = outbox;
-        this.surveys = new Surveys(sessions);
+        this.surveys = new Surveys(sessions, groups);
     }
 
     public boolean isEmpty() {
@@ -85,31 +104,77 @@ public final class Recalls {
         if (jobs.size() >= JOBS_MAX && !jobs.containsKey(command.id())) {
             return new Result.Recalled(State.REJECTED, RecallCounts.NONE, new Result.QueuesLoaded(consumers));
         }
-        RecallJob job = jobs.computeIfAbsent(command.id(), id -> new RecallJob(command, nowMillis));
+        RecallJob job = Objects.requireNonNullElseGet(jobs.get(command.id()), () -> start(command, nowMillis));
         if (nowMillis - job.askedAtMillis > STALLED_MILLIS / 2) {
             job.advancedAtMillis = nowMillis; // the sender has paused, or the bucket has failed over
         }
         job.askedAtMillis = nowMillis;
-        State state = job.command.delayed()
-                ? cancelDelayed(job)
-                : sweep(job, nowMillis, durable -> dispatch.accept(durable, consumers));
-        if (state == State.DONE) {
-            countInTransit(job);
-            if (job.command.delayed()) {
-                countDeferred(job);
-            }
-        }
-        if (state == State.DONE || state == State.STALLED) {
-            remove(job);
-        } else {
-            charge(job);
-        }
-        return new Result.Recalled(state, job.takeCounts(), new Result.QueuesLoaded(consumers));
+        SessionSweep sweep = new SessionSweep(sessions, job, durable -> dispatch.accept(durable, consumers));
+        State state = step(job, job.isSwept() ? job.command.delayed() : command.delayed(), sweep, nowMillis);
+        Result result = new Result.Recalled(
+                state, job.takeCounts(), new Result.QueuesLoaded(consumers), job.takeSentTo(), sweep.withdrawn());
+        charge(job);
+        return result;
     }
 
-    private State sweep(RecallJob job, long nowMillis, Consumer<DurableState> changed) {
+    private RecallJob start(MaintenanceCommand.Recall command, long nowMillis) {
+        RecallJob job = new RecallJob(command, nowMillis, sessions.audiences().lastOrder());
+        add(job);
+        // A dry run has one job for the delayed messages, and another for the queues.
+        if (coversGroups(job) && (job.removes() || !command.delayed())) {
+            job.count(new GroupRecall(groups, job.forGroups(), job.removes()).run(job::addSentTo));
+            groups.backlogs().forEach(job::surveyLater);
+        }
+        return job;
+    }
+
+    /** A group's message has no receiver yet, so it cannot be recalled for some clients. */
+    private static boolean coversGroups(RecallJob job) {
+        return !job.isSwept() && job.command.sessions().equals(SessionSelection.ALL);
+    }
+
+    /** Runs one slice on the delayed messages or the queues, and removes the job if that was its last. */
+    private State step(RecallJob job, boolean searchesDelayed, SessionSweep sweep, long nowMillis) {
+        State state = searchesDelayed ? cancelDelayed(job) : sweep(job, sweep, nowMillis);
+        boolean continues = false;
+        if (state == State.DONE) {
+            countInTransit(job, searchesDelayed);
+            if (searchesDelayed) {
+                countDeferred(job);
+                job.hasSearchedDelayed = true;
+                SessionSelection selection = job.command.sessions();
+                continues =
+                        job.isGate() && (selection.pattern() || sessions.store().peek(selection.clientIds()) != null);
+            }
+        }
+        if ((state == State.DONE && !continues) || state == State.STALLED) {
+            remove(job);
+        }
+        return state;
+    }
+
+    @Override
+    public boolean takes(String clientId, QueuedMessage entry, OptionalLong recalledBy) {
+        for (RecallJob job : jobs.values()) {
+            if (!job.isGate() || recalledBy.orElse(job.command.id()) != job.command.id() || entry.share() != null) {
+                continue;
+            }
+            RecallRule rule = job.forSessions();
+            if (entry.isRemovedBy(rule) && job.command.selects(clientId) && isUnvisited(clientId, job)) {
+                job.count(RecallCounts.of(entry.verdictOf(rule), 1), new QueueName(clientId, false));
+                charge(job);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isUnvisited(String clientId, RecallJob job) {
+        return Objects.requireNonNull(sessions.store().peek(clientId)).incarnation() > job.visitedUpTo;
+    }
+
+    private State sweep(RecallJob job, SessionSweep sweep, long nowMillis) {
         surveys.removeFinished(job);
-        SessionSweep sweep = new SessionSweep(sessions, job, changed);
         State state = sweep.run();
         if (sweep.hasAdvanced()) {
             job.advancedAtMillis = nowMillis;
@@ -148,14 +213,15 @@ public final class Recalls {
     }
 
     /** Counts the selected messages in the outbox, which their targets may already have. */
-    private void countInTransit(RecallJob job) {
-        SessionSelection selection = job.command.sessions();
+    private void countInTransit(RecallJob job, boolean ofDelayed) {
         for (OutboxEffect effect : outbox.entries().values()) {
-            boolean selected = job.command.delayed()
-                    ? effect instanceof OutboxEffect.PublishDelayed
-                    : effect instanceof OutboxEffect.MoveMessages move
-                            && (SessionSweep.selects(selection, move.from())
-                                    || SessionSweep.selects(selection, move.to()));
+            boolean selected = switch (effect) {
+                case OutboxEffect.PublishDelayed _ -> ofDelayed;
+                case OutboxEffect.MoveMessages move ->
+                    !ofDelayed && (job.command.selects(move.from()) || job.command.selects(move.to()));
+                case OutboxEffect.TransferToSession _, OutboxEffect.ReturnToGroup _ -> !ofDelayed && coversGroups(job);
+                default -> false;
+            };
             if (selected) {
                 job.count(RecallCounts.ofSkipped(effect.messages().stream()
                         .filter(job.selector()::matches)
@@ -170,12 +236,13 @@ public final class Recalls {
      */
     private void countDeferred(RecallJob job) {
         RecallSelector selector = job.selector();
-        RecallSelector byTopic = new RecallSelector("", selector.filter(), selector.tenant(), Long.MAX_VALUE);
+        RecallRule byTopic = new RecallRule(
+                new RecallSelector("", selector.filter(), selector.tenant(), Long.MAX_VALUE), false, Long.MAX_VALUE);
         for (SessionState session : sessions.reserved()) {
             String tenant = SharedBacklog.tenantOfDeferred(session.clientId());
             DurableState durable = session.durable();
             if (durable != null && Namespace.isValidName(tenant) && selector.mayMatchIn(Namespace.of(tenant))) {
-                job.count(RecallCounts.ofSkipped(new QueueRecall(durable.queue(), byTopic).countPossibleMatches()));
+                job.count(RecallCounts.ofSkipped(QueueRecall.countPossibleMatches(durable.queue(), byTopic)));
             }
         }
     }
@@ -205,19 +272,38 @@ public final class Recalls {
      */
     public void apply(QueuePart part, RunSurvey survey, long nowMillis, Consumer<DurableState> changed) {
         RecallJob job = jobs.get(survey.recall());
-        if (job != null && surveys.apply(job, part, survey, changed)) {
+        if (job != null && surveys.apply(job, part, survey, nowMillis, changed)) {
             job.advancedAtMillis = nowMillis;
             charge(job);
         }
     }
 
-    /** Returns the messages of a load that stay in their queue, and removes those that an unfinished recall selects. */
-    public List<QueuedMessage> filterLoaded(DeliveryQueue queue, QueuePart part, List<QueuedMessage> loaded) {
+    /**
+     * Returns the messages of a load that stay in their queue, and removes the recalled ones.
+     *
+     * @param ofRun the rules that earlier surveys have left in the part's run
+     */
+    public List<QueuedMessage> filterLoaded(
+            RecallableQueue queue, QueuePart part, List<QueuedMessage> loaded, List<RecallRule> ofRun) {
+        Predicate<QueuedMessage> recalled = entry -> ofRun.stream().anyMatch(entry::isRemovedBy);
         List<QueuedMessage> kept = loaded;
         for (RecallJob job : jobs.values()) {
-            kept = Surveys.filterLoaded(job, queue, part, kept);
+            kept = Surveys.filterLoaded(job, queue, part, kept, recalled);
+            charge(job);
         }
-        return kept;
+        if (ofRun.isEmpty()) {
+            return kept;
+        }
+        List<QueuedMessage> rest = new ArrayList<>(kept.size());
+        for (QueuedMessage entry : kept) {
+            if (recalled.test(entry)) {
+                QueueRecall.removeLoaded(queue, entry);
+            } else {
+                rest.add(entry);
+            }
+        }
+        queue.reportRecalled((long) kept.size() - rest.size());
+        return rest;
     }
 
     private static long expiresAtMillis(RecallJob job) {
@@ -234,25 +320,56 @@ public final class Recalls {
                         .orElseThrow();
     }
 
-    /** Forgets the recalls that their senders have abandoned. */
-    public void expire(long nowMillis) {
-        if (dueMillis() <= nowMillis) {
-            jobs.values().stream()
-                    .filter(job -> expiresAtMillis(job) <= nowMillis)
-                    .toList()
-                    .forEach(this::remove);
+    /**
+     * Continues the recalls that their senders have abandoned, and forgets abandoned dry runs.
+     *
+     * @param changed serves a session that has lost messages
+     */
+    public void expire(long nowMillis, Consumer<DurableState> changed) {
+        if (dueMillis() > nowMillis) {
+            return;
+        }
+        for (RecallJob job : List.copyOf(jobs.values())) {
+            if (expiresAtMillis(job) > nowMillis) {
+                continue;
+            }
+            if (!job.isGate()) {
+                remove(job);
+                continue;
+            }
+            if (job.advancedAtMillis < expiresAtMillis(job)) {
+                job.advancedAtMillis = nowMillis;
+            }
+            step(
+                    job,
+                    job.command.delayed() && !job.hasSearchedDelayed,
+                    new SessionSweep(sessions, job, changed),
+                    nowMillis);
+            job.takeSentTo(); // nobody collects them
+            charge(job);
         }
     }
 
+    /** Updates the memory account, unless the job has ended. */
     private void charge(RecallJob job) {
-        long bytes = job.bytes();
+        long bytes = jobs.containsKey(job.command.id()) ? job.bytes() : 0;
         memoryAccount.add(bytes - job.chargedBytes);
         job.chargedBytes = bytes;
     }
 
+    private void add(RecallJob job) {
+        jobs.put(job.command.id(), job);
+        updateGate();
+    }
+
     private void remove(RecallJob job) {
         jobs.remove(job.command.id());
-        memoryAccount.add(-job.chargedBytes);
+        charge(job);
+        updateGate();
+    }
+
+    private void updateGate() {
+        spillIndex.setRecallGate(jobs.values().stream().anyMatch(RecallJob::isGate) ? this : null);
     }
 
     public void write(ByteWriter out) {
@@ -261,7 +378,7 @@ public final class Recalls {
 
     public void read(ByteReader in) {
         for (RecallJob job : ListCodec.read(in, RecallJob::read)) {
-            jobs.put(job.command.id(), job);
+            add(job);
             charge(job);
         }
     }

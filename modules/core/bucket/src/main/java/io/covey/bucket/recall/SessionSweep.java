@@ -4,23 +4,24 @@ import io.covey.bucket.broadcast.BroadcastLog;
 import io.covey.bucket.broadcast.BroadcastReader;
 import io.covey.bucket.broadcast.BroadcastRecall;
 import io.covey.bucket.broadcast.LogMatches;
-import io.covey.bucket.command.MaintenanceCommand;
+import io.covey.bucket.command.Result;
 import io.covey.bucket.command.Result.Recalled.State;
 import io.covey.bucket.command.SessionSelection;
-import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.model.recall.RecallCounts;
+import io.covey.bucket.model.recall.RecallRule;
 import io.covey.bucket.model.recall.RecallSelector.Verdict;
 import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.queue.QueueRecall;
-import io.covey.bucket.queue.SpilledQueue;
-import io.covey.bucket.queue.SpilledRun;
 import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionState;
 import io.covey.bucket.session.SessionStore;
 import io.covey.bucket.session.SessionTable;
+import io.covey.routing.ShardAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One slice of a recall's pass over the sessions, oldest first. It handles their messages in memory and in broadcast
@@ -33,9 +34,13 @@ final class SessionSweep {
     /** The most queues of one recall that wait for the disk. Replay depends on the value. */
     private static final int UNSURVEYED_MAX = 256;
 
+    /** How many broadcasts of a session count as one step. Replay depends on the value. */
+    private static final int COUNTED_PER_STEP = 4_096;
+
     private final SessionTable sessions;
     private final RecallJob job;
     private final Consumer<DurableState> changed;
+    private final List<Result.Recalled.Withdrawn> withdrawn = new ArrayList<>();
     private int steps;
     private RecallCounts found = RecallCounts.NONE;
 
@@ -45,15 +50,9 @@ final class SessionSweep {
         this.changed = changed;
     }
 
-    /** Returns whether a recall applies to a session. A bridge must be named, and a sink's rows are no messages. */
-    static boolean selects(SessionSelection selection, String sessionId) {
-        return selection.matchesClientId(
-                        selection.pattern() ? sessionId.replace('*', MaintenanceCommand.Recall.ASTERISK) : sessionId)
-                && switch (SessionKind.of(sessionId)) {
-                    case CLIENT -> true;
-                    case BRIDGE -> SessionKind.of(selection.clientIds()) == SessionKind.BRIDGE;
-                    case BRIDGE_DEAD_LETTERS, SINK_QUEUE, WITHHELD, LOOPBACK -> false;
-                };
+    /** Returns the recalled messages that this slice has found at connections. */
+    List<Result.Recalled.Withdrawn> withdrawn() {
+        return withdrawn;
     }
 
     /** Returns whether the slice has done any work. */
@@ -66,7 +65,7 @@ final class SessionSweep {
         SessionSelection selection = job.command.sessions();
         if (!selection.pattern()) {
             SessionState only = job.visitedUpTo == 0 ? store.peek(selection.clientIds()) : null;
-            if (only != null && selects(selection, only.clientId()) && !visit(only)) {
+            if (only != null && job.command.selects(only.clientId()) && !visit(only)) {
                 return paused();
             }
             job.visitedUpTo = Long.MAX_VALUE;
@@ -76,7 +75,7 @@ final class SessionSweep {
                 store.byAge().after(job.visitedUpTo).limit(STEPS_MAX + 1L).toArray()) {
             if (steps >= STEPS_MAX
                     || job.unsurveyed.size() >= UNSURVEYED_MAX
-                    || (selects(selection, store.clientIdAt(slot)) && !visit(store.peek(slot)))) {
+                    || (job.command.selects(store.clientIdAt(slot)) && !visit(store.peek(slot)))) {
                 return paused();
             }
             steps++;
@@ -99,6 +98,7 @@ final class SessionSweep {
         if (!searchLogs(durable.queue())) {
             return false;
         }
+        job.visitedUpTo = session.incarnation(); // before it dispatches, or the gate would count its messages again
         DeliveryQueue withheld = sessions.withheld().peek(durable);
         visit(durable.queue());
         if (withheld != null) {
@@ -112,34 +112,47 @@ final class SessionSweep {
         BroadcastReader reader = BroadcastReader.of(queue);
         boolean complete = true;
         for (BroadcastLog log : reader == null ? List.<BroadcastLog>of() : BroadcastRecall.logsOf(reader)) {
-            LogMatches matches = matchesOf(log);
-            steps += matches.search(log, job.selector(), STEPS_MAX - steps);
+            LogMatches matches = matchesOf(log, queue);
+            steps += matches.search(log, job.command.id(), job.forLogs(), STEPS_MAX - steps);
             complete &= matches.isComplete();
         }
         return complete;
     }
 
-    private LogMatches matchesOf(BroadcastLog log) {
-        return job.logs.computeIfAbsent(LogMatches.Key.of(log), key -> new LogMatches(log));
+    private LogMatches matchesOf(BroadcastLog log, DeliveryQueue queue) {
+        return job.logs.computeIfAbsent(
+                LogMatches.Key.of(log, queue.clientId(), job.command),
+                _ -> new LogMatches(log, queue.clientId(), job.command));
+    }
+
+    private @Nullable BroadcastRecall broadcastsOf(DeliveryQueue queue) {
+        BroadcastReader reader = BroadcastReader.of(queue);
+        return reader == null ? null : new BroadcastRecall(reader, log -> matchesOf(log, queue));
     }
 
     private void visit(DeliveryQueue peeked) {
+        RecallRule rule = job.forSessions();
         found = RecallCounts.NONE;
-        new QueueRecall(peeked, job.selector()).judgeInMemory(verdict -> count(verdict, 1));
-        BroadcastReader reader = BroadcastReader.of(peeked);
-        if (reader != null) {
-            new BroadcastRecall(reader, this::matchesOf).judge(this::count);
+        QueueRecall.judgeDispatched(peeked, rule, !job.isSwept(), verdict -> count(verdict, 1));
+        boolean withdraws = found.sent() > 0 && !job.isSwept();
+        new QueueRecall(peeked, rule).judgeWaiting(verdict -> count(verdict, 1));
+        BroadcastRecall broadcasts = broadcastsOf(peeked);
+        if (broadcasts != null && job.isSwept()) {
+            broadcasts.judgeSeries(this::count);
+        } else if (broadcasts != null) {
+            steps += peeked.waiting() / COUNTED_PER_STEP;
+            found = found.plus(broadcasts.count());
         }
-        SpilledQueue spilled = peeked.backlog().spilled();
-        if (spilled != null) {
-            job.unsurveyed.put(
-                    peeked.clientId(),
-                    spilled.runs().stream().map(SpilledRun::range).toList());
-        }
-        job.count(found);
-        if (job.removes() && found.queued() > 0) {
-            remove(Objects.requireNonNull(
-                    Objects.requireNonNull(sessions.find(peeked.clientId())).durable()));
+        job.surveyLater(peeked);
+        job.count(found, peeked.name());
+        if (job.removes() && (withdraws || rule.removed(found) > 0)) {
+            DurableState durable = Objects.requireNonNull(
+                    Objects.requireNonNull(sessions.find(peeked.clientId())).durable());
+            if (withdraws) {
+                withdraw(durable);
+            }
+            removeWaiting(durable.queue());
+            changed.accept(durable);
         }
     }
 
@@ -150,13 +163,26 @@ final class SessionSweep {
         }
     }
 
-    private void remove(DurableState durable) {
-        DeliveryQueue queue = durable.queue();
-        new QueueRecall(queue, job.selector()).removeFromMemory();
-        BroadcastReader reader = BroadcastReader.of(queue);
-        long skipped = reader == null ? 0 : new BroadcastRecall(reader, this::matchesOf).remove();
-        job.count(RecallCounts.of(Verdict.RECALLED, -skipped).plus(RecallCounts.ofSkipped(skipped)));
-        queue.drops().reportRecalled(found.queued() - skipped);
-        changed.accept(durable);
+    private void withdraw(DurableState durable) {
+        List<Long> sequences = QueueRecall.withdrawDispatched(durable.queue(), job.forSessions());
+        SessionState session = durable.session();
+        ShardAddress shard = session.owner();
+        if (shard != null && !sequences.isEmpty()) {
+            withdrawn.add(new Result.Recalled.Withdrawn(
+                    new Result.QueuesLoaded.Consumer(shard, session.clientId(), session.epoch()), sequences));
+        }
+    }
+
+    private void removeWaiting(DeliveryQueue queue) {
+        long removed = new QueueRecall(queue, job.forSessions()).removeFromMemory();
+        BroadcastRecall broadcasts = broadcastsOf(queue);
+        if (broadcasts != null && job.isSwept()) {
+            long skipped = broadcasts.cutAll();
+            job.count(RecallCounts.of(Verdict.RECALLED, -skipped).plus(RecallCounts.ofSkipped(skipped)));
+            removed = found.queued() - skipped;
+        } else if (broadcasts != null) {
+            removed += broadcasts.remove(job.command, job.forLogs());
+        }
+        queue.reportRecalled(removed);
     }
 }

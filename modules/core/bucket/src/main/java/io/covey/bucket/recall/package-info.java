@@ -1,4 +1,4 @@
-/** Removes selected messages from the queues of sessions and from the delayed messages, in slices (ADR 0051). */
+/** Removes selected messages from the queues of sessions and groups, and from the delayed messages, in slices (ADR 0051). */
 @NullMarked
 package io.covey.bucket.recall;
 

@@ -110,6 +110,7 @@ public final class SessionCommands {
     /** Gives a session that an import has just prepared the Packet Identifiers that await its client's PUBREL. */
     public void importUnreleased(DurableState durable, List<Integer> packetIds) {
         packetIds.forEach(packetId -> durable.growingReceipts().addImported(packetId));
+        sessions.doubtQos2State(durable.session()); // the other broker may have continued after it saved the session
         sessions.update(durable.session());
     }
 
@@ -142,6 +143,7 @@ public final class SessionCommands {
             return EmptyResults.FENCED;
         }
         sessions.lastConnections().whileRebinding(session, () -> session.bindTo(bind.user()));
+        sessions.doubtQos2State(session);
         sessions.update(session);
         return EmptyResults.DONE;
     }
@@ -221,11 +223,11 @@ public final class SessionCommands {
             return EmptyResults.FENCED;
         }
         InboundQos2State receipts = durable.growingReceipts();
-        long known = receipts.numberOf(receive.packetId());
+        long known = receipts.resume(receive);
         if (known != 0) { // [MQTT-4.3.3-10]
             return new Result.Qos2Received(known, receipts.floor(), true);
         }
-        long number = assignNumber(receipts, receive.packetId());
+        long number = assignNumber(receipts, receive);
         sessions.update(durable.session());
         return new Result.Qos2Received(number, receipts.floor(), false);
     }
@@ -234,12 +236,12 @@ public final class SessionCommands {
      * Numbers a new QoS 2 publish. Timed numbers share the outbox's counter, so that they grow across the sessions of a
      * client id and across lost batches, without a visit to each session [exactly once].
      */
-    private long assignNumber(InboundQos2State receipts, int packetId) {
+    private long assignNumber(InboundQos2State receipts, Command.ReceiveQos2 receive) {
         if (DeduplicationId.isTimed(outbox.lastNumber())) {
             receipts.skipNumbersTo(outbox.lastNumber() + 1);
             outbox.skipNumbersTo(receipts.nextNumber());
         }
-        return receipts.add(packetId);
+        return receipts.add(receive);
     }
 
     public Result release(Command.ReleaseQos2 release) {
@@ -252,9 +254,21 @@ public final class SessionCommands {
         if (number == 0) {
             return new Result.Qos2Released(false, 0, receipts.floor());
         }
-        receipts.remove(release.packetId()); // [MQTT-4.3.3-12]
+        receipts.release(release.packetId()); // [MQTT-4.3.3-12]
         sessions.update(durable.session());
         return new Result.Qos2Released(true, number, receipts.floor());
+    }
+
+    /** Applies {@link Command.RecordFreeIds}. */
+    public Result recordFreeIds(Command.RecordFreeIds free) {
+        SessionState session = sessions.find(free.clientId(), free.epoch());
+        if (session == null) {
+            return EmptyResults.FENCED;
+        }
+        if (session.staleIdsFrom() != 0) {
+            session.setStaleIdsFrom(Math.max(session.staleIdsFrom(), free.belowSequence()));
+        }
+        return EmptyResults.DONE;
     }
 
     /** Finds connections that have missed a message, could take a waiting one, or owe a group a report. */

@@ -1,6 +1,5 @@
 package io.covey.bucket.session;
 
-import io.covey.bucket.batch.ResultCodec;
 import io.covey.bucket.broadcast.Audiences;
 import io.covey.bucket.broadcast.BroadcastReader;
 import io.covey.bucket.command.Result;
@@ -37,6 +36,10 @@ public final class SessionSnapshot {
     private static final int CLAIM_SHIFT = 18;
 
     private static final List<SessionState.IdClaim> CLAIMS = List.of(SessionState.IdClaim.values());
+
+    // Further flags beside the window.
+    private static final int QOS_2_UNCERTAIN = 1 << 21;
+    private static final int STALE_IDS = 1 << 22;
 
     private final MemoryAccount memoryAccount;
     private final SpillIndex spillIndex;
@@ -127,7 +130,8 @@ public final class SessionSnapshot {
         }
         byte[] packed = session.packedConnection();
         int claim = CLAIMS.indexOf(session.idClaim()) << CLAIM_SHIFT;
-        out.varInt(session.connectionWindow() | claim | (packed == null ? 0 : RECORDED))
+        int qos2 = (session.isQos2Uncertain() ? QOS_2_UNCERTAIN : 0) | (session.staleIdsFrom() == 0 ? 0 : STALE_IDS);
+        out.varInt(session.connectionWindow() | claim | qos2 | (packed == null ? 0 : RECORDED))
                 .varLong(session.expirySeconds());
         if (packed == null || will != null) {
             out.i64(session.willDueAtMillis());
@@ -142,6 +146,9 @@ public final class SessionSnapshot {
                 durable.queue().ownLimits().write(out);
             }
             writeDurable(durable, snapshot);
+            if (session.staleIdsFrom() != 0) {
+                out.varLong(session.staleIdsFrom());
+            }
         }
     }
 
@@ -153,8 +160,7 @@ public final class SessionSnapshot {
     private static void writeDurable(DurableState durable, QueueEncoder snapshot) {
         ByteWriter out = snapshot.out();
         ListCodec.write(durable.subscriptions(), (to, subscription) -> subscription.write(to), out);
-        out.varLong(durable.receipts().nextNumber());
-        ListCodec.write(durable.receipts().list(), ResultCodec::writeReceipt, out);
+        durable.receipts().write(out);
         writeShares(durable, out);
         durable.queue().write(snapshot);
         BroadcastReader.write(durable.queue(), out);
@@ -225,7 +231,8 @@ public final class SessionSnapshot {
         Will will = (flags & 4) != 0 ? Will.read(in) : null;
         int window = in.varInt();
         session.restoreConnection(epoch, ticket, owner, window & ((1 << CLAIM_SHIFT) - 1));
-        session.setIdClaim(CLAIMS.get((window & ~RECORDED) >> CLAIM_SHIFT));
+        session.setIdClaim(CLAIMS.get((window & (RECORDED - 1)) >> CLAIM_SHIFT));
+        session.setQos2Uncertain((window & QOS_2_UNCERTAIN) != 0);
         if ((window & RECORDED) == 0) {
             session.restoreEnd(will, in.varLong(), in.i64(), in.i64());
         } else {
@@ -236,6 +243,7 @@ public final class SessionSnapshot {
         if (durable != null) {
             durable.queue().limitTo((flags & 8) != 0 ? QueueLimits.read(in) : QueueLimits.BUCKET_DEFAULTS);
             readDurable(durable, snapshot);
+            session.setStaleIdsFrom((window & STALE_IDS) == 0 ? 0 : in.varLong());
         }
         return session;
     }
@@ -249,7 +257,7 @@ public final class SessionSnapshot {
                 durable.restoreSubscription(Subscription.read(in), index);
             }
         }
-        durable.restore(readReceipts(in));
+        durable.restore(InboundQos2State.read(in));
         snapshot.setShares(readShares(durable, in));
         durable.queue().read(snapshot);
         if (snapshot.format() >= ReplayedFormat.BROADCAST_LOGS) {
@@ -281,10 +289,5 @@ public final class SessionSnapshot {
             shares.add(share);
         }
         return shares;
-    }
-
-    private static InboundQos2State readReceipts(ByteReader in) {
-        long nextNumber = in.varLong();
-        return InboundQos2State.of(ListCodec.read(in, ResultCodec::readReceipt), nextNumber);
     }
 }

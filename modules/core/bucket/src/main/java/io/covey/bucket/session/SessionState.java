@@ -42,6 +42,12 @@ public final class SessionState implements EventSubject, LastConnections.Holder 
 
     private IdClaim idClaim = IdClaim.NONE;
 
+    /** Whether the next connection may be another device, or one that has continued from this state. */
+    private boolean qos2Uncertain;
+
+    /** See {@link #staleIdsFrom}. */
+    private long staleIdsFrom;
+
     /** The details of the latest connection, or null unless something selects client events. */
     private @Nullable ClientDetails client;
     /** The current or last connection, as {@link LastConnections} encodes it, or null if none is recorded. */
@@ -163,6 +169,26 @@ public final class SessionState implements EventSubject, LastConnections.Holder 
         user = Command.OpenSession.ANONYMOUS.equals(newUser) ? null : newUser;
     }
 
+    boolean isQos2Uncertain() {
+        return qos2Uncertain;
+    }
+
+    void setQos2Uncertain(boolean uncertain) {
+        qos2Uncertain = uncertain;
+    }
+
+    /**
+     * Returns the sequence from which the client may hold the Packet Identifiers of lost QoS 2 flows, or 0 if it holds
+     * none. No connection has sent a QoS 2 message with this or a later sequence.
+     */
+    long staleIdsFrom() {
+        return staleIdsFrom;
+    }
+
+    void setStaleIdsFrom(long sequence) {
+        staleIdsFrom = sequence;
+    }
+
     IdClaim idClaim() {
         return idClaim;
     }
@@ -275,6 +301,16 @@ public final class SessionState implements EventSubject, LastConnections.Holder 
         disconnectedAtMillis = -1;
         if (durable != null) {
             durable.queue().limitTo(open.queue());
+            if (qos2Uncertain) {
+                durable.receipts().markUncertain();
+            }
+            if (qos2Uncertain || staleIdsFrom != 0) {
+                // The sequences of messages that have returned unsent can go to other messages.
+                long unused =
+                        Math.max(durable.queue().nextSequence(), durable.queue().parkedBelow());
+                staleIdsFrom = staleIdsFrom == 0 ? unused : Math.min(staleIdsFrom, unused);
+            }
+            qos2Uncertain = false;
         }
     }
 

@@ -243,7 +243,8 @@ public final class SessionTable {
                 durable == null ? List.of() : durable.progress(),
                 durable == null ? 0 : durable.queue().parkedBelow(),
                 withheldState,
-                continued == null ? List.of() : cursors.of(open.clientId()));
+                continued == null ? List.of() : cursors.of(open.clientId()),
+                session.staleIdsFrom());
     }
 
     /**
@@ -605,6 +606,24 @@ public final class SessionTable {
     public void renewEpoch(SessionState queue) {
         long epoch = ++lastEpoch;
         queue.restoreConnection(epoch, epoch, null, 0);
+    }
+
+    /** Records that the QoS 2 state of the session's next connection may not match the session's. */
+    void doubtQos2State(SessionState session) {
+        if (session.durable() != null && memoryAccount.hasFormat(FormatVersion.UNCERTAIN_QOS_2)) {
+            session.setQos2Uncertain(true);
+        }
+    }
+
+    /** Records that all clients may have continued from this state. Call it only on a bucket that is not in use yet. */
+    public void doubtAllQos2States(long nowMillis) {
+        for (int slot : sessions.byAge().after(0).toArray()) {
+            SessionKind kind = SessionKind.of(sessions.clientIdAt(slot));
+            if (kind == SessionKind.CLIENT || kind == SessionKind.BRIDGE) {
+                doubtQos2State(sessions.wake(slot));
+                sessions.encodeIdle(nowMillis);
+            }
+        }
     }
 
     /** Makes new epochs exceed this one. */

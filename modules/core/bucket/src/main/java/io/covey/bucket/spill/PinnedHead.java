@@ -3,6 +3,7 @@ package io.covey.bucket.spill;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.queue.Backlog;
 import io.covey.bucket.queue.DeliveryQueue;
+import io.covey.bucket.queue.QueuedMessage;
 import java.util.Objects;
 
 /** Defines how much of a spilled queue is kept in memory while an operator reads or moves its messages. */
@@ -27,7 +28,12 @@ public final class PinnedHead {
 
     /** Copies the broadcasts that an operator may read or move into the head, as far as they are in memory. */
     static void merge(DeliveryQueue queue) {
-        queue.backlog().merge(HEAD_MESSAGES, MaintenanceCommand.ReadQueue.BYTES_MAX, queue::trackExpiry);
+        int recalled;
+        do {
+            queue.backlog().merge(HEAD_MESSAGES, MaintenanceCommand.ReadQueue.BYTES_MAX, queue::trackExpiry);
+            recalled = queue.backlog().removeIf(QueuedMessage::isRecalled, queue::dropRecalled);
+            queue.reportRecalled(recalled);
+        } while (recalled > 0);
     }
 
     /** Returns whether the queue's own runs may have messages for the head. */

@@ -23,10 +23,12 @@ import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QueueOverflow;
+import io.covey.bucket.model.recall.RecallRule;
 import io.covey.bucket.queue.Backlog;
 import io.covey.bucket.queue.ChunkWriter;
 import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.queue.QueuedMessage;
+import io.covey.bucket.queue.RecallableQueue;
 import io.covey.bucket.queue.SharedChunks;
 import io.covey.bucket.queue.SpillIndex;
 import io.covey.bucket.queue.SpillableQueue;
@@ -307,6 +309,7 @@ public final class QueueSpiller {
                 || index > 0 && !part.rewrite() && !part.kept().isEmpty()) {
             return false;
         }
+        List<RecallRule> recalled = spilled.runs().get(index).recalls();
         long bytes = spilled.remove(index, part);
         queue.removedFromDisk(part.messages() - part.kept().size(), bytes - part.keptBytes());
         for (QueuePart.Drop drop : part.drops()) {
@@ -318,8 +321,8 @@ public final class QueueSpiller {
                             .record(part.queue(), message, report.cause().reason()));
         }
         List<QueuedMessage> kept = part.kept().stream().map(QueuedMessage::of).toList();
-        if (queue instanceof DeliveryQueue own) {
-            kept = recalls.filterLoaded(own, part, kept);
+        if (queue instanceof RecallableQueue recallable) {
+            kept = recalls.filterLoaded(recallable, part, kept, recalled);
         }
         if (part.rewrite()) {
             if (queue instanceof DeliveryQueue own) {

@@ -507,6 +507,9 @@ public final class SpillPlanner {
             if (run.rewriteDueMillis() <= dueMillis) {
                 return read(spilled, run, QueueRead.Excess.NONE, budget.bytesMax, true);
             }
+            if (run.isWorthCompacting() && offlineSince(spilled) != Summary.CONNECTED) {
+                return read(spilled, run, QueueRead.Excess.NONE, budget.bytesMax, true);
+            }
             RunFront front = run.front();
             if (limits.expiresAtMillis(front.publishedAtMillis(), front.expiresAtMillis()) <= dueMillis) {
                 return read(spilled, run, QueueRead.Excess.NONE, 0, false);

@@ -39,6 +39,7 @@ import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SharedStrategy;
 import io.covey.bucket.model.UnknownFormatException;
 import io.covey.bucket.model.migration.ImportItem;
+import io.covey.bucket.model.recall.RecallScope;
 import io.covey.bucket.model.recall.RecallSelector;
 import io.covey.bucket.tenant.DeferralPath;
 import io.covey.protocol.ByteReader;
@@ -180,9 +181,15 @@ class BatchCodecTest {
             command = i == BATCHES - 11 ? new Command.FinishRetained("c0", 1, List.of("a")) : command;
             command = i == BATCHES - 5 ? new MaintenanceCommand.ReadDelayed(new DelayedKey(i, 1)) : command;
             command = i > BATCHES - 100 && i % 3 == 0 ? random.move(i, i) : command;
+            command = i == BATCHES - 23 ? new Command.RecordFreeIds("c0", 1, i) : command;
             command = i == BATCHES - 16
                     ? new MaintenanceCommand.Recall(
-                            i, new RecallSelector("i", "a/#", "", i), new SessionSelection("c*", true, -1), true, false)
+                            i,
+                            new RecallSelector("i", "a/#", "", i),
+                            new SessionSelection("c*", true, -1),
+                            true,
+                            false,
+                            RecallScope.UNSENT)
                     : command;
             command = i == BATCHES - 17
                     ? new MaintenanceCommand.ImportStep(

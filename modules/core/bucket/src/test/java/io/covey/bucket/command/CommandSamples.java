@@ -19,7 +19,9 @@ import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.Will;
 import io.covey.bucket.model.event.ClientEvent;
 import io.covey.bucket.model.migration.ImportItem;
+import io.covey.bucket.model.recall.RecallScope;
 import io.covey.bucket.model.recall.RecallSelector;
+import io.covey.bucket.model.recall.VerdictMap;
 import io.covey.bucket.model.seen.ConnectionEnd;
 import io.covey.bucket.model.seen.ConnectionFilter;
 import io.covey.bucket.model.seen.ConnectionOrigin;
@@ -160,6 +162,10 @@ final class CommandSamples extends Samples<Command> {
         add(new Command.Withhold("c", 301, 304, new long[] {302, 303}, 305, 306, true, 307));
         add(new Command.ReceiveQos2("c", 301, 302));
         add("denied", new Command.ReceiveQos2("c", 301, 302, false, true));
+        add(
+                "content",
+                new Command.ReceiveQos2("c", 301, 302, false, false, new Command.ReceiveQos2.Content(-303, true)));
+        add(new Command.RecordFreeIds("c", 301, 302));
         add(new Command.ReleaseQos2("c", 301, 302));
         add(new Command.AdvanceWatermark("c:p", 301, 302));
         add(new Command.StoreRetained(message, ORIGIN));
@@ -173,7 +179,21 @@ final class CommandSamples extends Samples<Command> {
         add(new DelayedCommand.Cancel(new DelayedKey(301, 302)));
         add(new DelayedCommand.CancelMatching(new DelayedQuery("a/#", "c")));
         add(new MaintenanceCommand.Recall(
-                301, new RecallSelector("i", "a/#", "t", 302), new SessionSelection("c*", true, -1), true, false));
+                301,
+                new RecallSelector("i", "a/#", "t", 302),
+                new SessionSelection("c*", true, -1),
+                true,
+                false,
+                RecallScope.SWEPT));
+        add(
+                "sent",
+                new MaintenanceCommand.Recall(
+                        301,
+                        new RecallSelector("", "a", "", 302),
+                        SessionSelection.ALL,
+                        false,
+                        true,
+                        RecallScope.WITH_SENT));
         RunSurvey.Piece piece = new RunSurvey.Piece(
                 RecallSelector.Verdict.RECALLED,
                 303,
@@ -183,19 +203,24 @@ final class CommandSamples extends Samples<Command> {
                 308,
                 309,
                 new RunFront(310, 311, 312));
-        add(
-                "survey",
-                new MaintenanceCommand.LoadSpilled(List.of(new QueuePart(
-                        new QueueName("c", false),
-                        new RunId(301, 302),
-                        313,
-                        List.of(),
-                        List.of(),
-                        RunSize.ZERO,
-                        RunFront.unknown(0),
-                        false,
-                        TenantSizes.NONE,
-                        new RunSurvey(314, List.of(piece))))));
+        add("survey", load(new RunSurvey(314, List.of(piece), null)));
+        VerdictMap verdicts = new VerdictMap();
+        verdicts.set(2, RecallSelector.Verdict.RECALLED);
+        add("scattered", load(new RunSurvey(314, List.of(piece), new RunSurvey.Detail(315, true, verdicts))));
+    }
+
+    private static Command load(RunSurvey survey) {
+        return new MaintenanceCommand.LoadSpilled(List.of(new QueuePart(
+                new QueueName("c", false),
+                new RunId(301, 302),
+                313,
+                List.of(),
+                List.of(),
+                RunSize.ZERO,
+                RunFront.unknown(0),
+                false,
+                TenantSizes.NONE,
+                survey)));
     }
 
     private void events() {

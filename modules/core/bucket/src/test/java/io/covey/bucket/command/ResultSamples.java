@@ -83,7 +83,8 @@ final class ResultSamples extends Samples<Result> {
                         List.of(),
                         304,
                         null,
-                        List.of(new Result.RetainedCursor("a/#", 305, List.of("a/b")))));
+                        List.of(new Result.RetainedCursor("a/#", 305, List.of("a/b"))),
+                        0));
         add(
                 "parked",
                 new Result.SessionOpened(
@@ -102,7 +103,12 @@ final class ResultSamples extends Samples<Result> {
                 "withholds",
                 new Result.SessionOpened(
                         301, 302, true, List.of(), List.of(), 303, List.of(), List.of(), List.of(), 0, withheld,
-                        List.of()));
+                        List.of(), 0));
+        add(
+                "stale",
+                new Result.SessionOpened(
+                        301, 302, true, List.of(), List.of(), 303, List.of(), List.of(), List.of(), 0, null, List.of(),
+                        304));
         add(new Result.Withheld(List.of(301L), withheld, true, new Result.Dispatched(List.of(), 303, 304)));
         add(new Result.ConnectedElsewhere(SHARD, 301, 302));
         add(new Result.SessionPrepared(true, false));
@@ -175,6 +181,15 @@ final class ResultSamples extends Samples<Result> {
                 Result.Recalled.State.READING,
                 new RecallCounts(301, 302, 303, 304, 305, 306),
                 new Result.QueuesLoaded(List.of())));
+        add(
+                "named",
+                new Result.Recalled(
+                        Result.Recalled.State.DONE,
+                        RecallCounts.NONE,
+                        new Result.QueuesLoaded(List.of()),
+                        List.of("c"),
+                        List.of(new Result.Recalled.Withdrawn(
+                                new Result.QueuesLoaded.Consumer(SHARD, "c", 301), List.of(302L)))));
     }
 
     private void outbox() {

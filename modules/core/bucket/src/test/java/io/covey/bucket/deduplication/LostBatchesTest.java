@@ -204,6 +204,21 @@ class LostBatchesTest {
         assertThat(receive(source.connect(PUBLISHER))).isEqualTo(received);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void onlyAForcedRecoveryDoubtsTheQos2StateOfSessions(boolean forced) {
+        Command.ReceiveQos2.Content first = new Command.ReceiveQos2.Content(7, false);
+        source.run(new Command.ReceiveQos2(PUBLISHER, source.connect(PUBLISHER).epoch(), 1, false, false, first));
+
+        resume(forced ? source.owner.copyAfterLoss(source.nowMillis) : source.owner);
+
+        Result.SessionOpened opened = source.connect(PUBLISHER);
+        Result.Qos2Received again =
+                source.run(new Command.ReceiveQos2(PUBLISHER, opened.epoch(), 1, false, false, first));
+        assertThat(opened.staleIdsFrom() > 0).isEqualTo(forced);
+        assertThat(again.repeated()).isEqualTo(!forced);
+    }
+
     @Test
     void theCopyHasTheVersionButNoLogContinuesIt() {
         source.close(PUBLISHER, source.connect(PUBLISHER).epoch());

@@ -126,6 +126,18 @@ class ImportsTest {
         assertThat(next.floor()).isEqualTo(next.number()).isLessThan(Result.PendingPubrel.IMPORTED);
     }
 
+    @Test
+    void aClientThatHasContinuedSinceItsSessionWasSavedLosesNoNewMessage() {
+        send(1, new ImportItem.Session("c", TestBucket.NEVER_EXPIRES, "", List.of(), 0, 0, List.of(9), List.of()));
+        Result.SessionOpened opened = bucket.connect("c");
+
+        Result.Qos2Received first = bucket.run(new Command.ReceiveQos2(
+                "c", opened.epoch(), 9, false, false, new Command.ReceiveQos2.Content(7, false)));
+
+        assertThat(first.repeated()).isFalse();
+        assertThat(opened.staleIdsFrom()).isPositive();
+    }
+
     private Status send(long number, ImportItem item) {
         return bucket.<Result.Imported>runQuietly(new ImportStep(ID, 0, number, false, item))
                 .status();

@@ -13,6 +13,7 @@ import io.covey.bucket.command.Result.Recalled.State;
 import io.covey.bucket.command.SessionSelection;
 import io.covey.bucket.model.DelayedMessage;
 import io.covey.bucket.model.recall.RecallCounts;
+import io.covey.bucket.model.recall.RecallScope;
 import io.covey.bucket.model.recall.RecallSelector;
 import io.covey.bucket.tenant.SharedBacklog;
 import io.covey.protocol.Message;
@@ -23,6 +24,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cost, the limits and the special cases of a recall. {@code RecallModelTest} checks what it leaves in the queues. */
 class RecallsTest {
@@ -38,7 +43,21 @@ class RecallsTest {
     }
 
     private static MaintenanceCommand.Recall recall(long id) {
-        return new MaintenanceCommand.Recall(id, FIRMWARE, SessionSelection.ALL, false, false);
+        return new MaintenanceCommand.Recall(id, FIRMWARE, SessionSelection.ALL, false, false, RecallScope.UNSENT);
+    }
+
+    private static MaintenanceCommand.Recall recall(long id, RecallScope scope) {
+        return new MaintenanceCommand.Recall(id, FIRMWARE, SessionSelection.ALL, false, false, scope);
+    }
+
+    /** Returns the first command of a recall, which visits no session. */
+    private static MaintenanceCommand.Recall confirmation(long id) {
+        return new MaintenanceCommand.Recall(id, FIRMWARE, SessionSelection.ALL, true, false, RecallScope.UNSENT);
+    }
+
+    private void publishAlternately(int messages) {
+        IntStream.range(0, messages)
+                .forEach(i -> bucket.publishQuietly(i % 2 == 0 ? "all/firmware" : "all/other", "m" + i));
     }
 
     private RecallCounts finish(MaintenanceCommand.Recall command) {
@@ -60,8 +79,9 @@ class RecallsTest {
         return TestBucket.texts(bucket.fetch(id, epoch, 0).entries());
     }
 
-    @Test
-    void aFleetLosesABroadcastInSlicesWithoutCopiesOfTheOthers() { // [broadcast cost]
+    @ParameterizedTest
+    @EnumSource
+    void aFleetLosesABroadcastInSlicesWithoutCopiesOfTheOthers(RecallScope scope) { // [broadcast cost]
         int devices = 5_000;
         IntStream.range(0, devices).forEach(i -> addDevice("d" + i, "all/+"));
         List.of("before", "firmware", "after").forEach(name -> bucket.publishQuietly("all/" + name, name.repeat(200)));
@@ -69,7 +89,7 @@ class RecallsTest {
         long written = bucket.disk.writtenBytes;
         long bytes = bucket.owner.statistics().bytes();
 
-        assertThat(finish(recall(1))).isEqualTo(RecallCounts.of(RecallSelector.Verdict.RECALLED, devices));
+        assertThat(finish(recall(1, scope))).isEqualTo(RecallCounts.of(RecallSelector.Verdict.RECALLED, devices));
 
         assertThat(bucket.disk.writtenBytes).isEqualTo(written);
         assertThat(bucket.owner.statistics().bytes() - bytes).isLessThan(128L * devices);
@@ -77,13 +97,118 @@ class RecallsTest {
         assertThat(receive("d4999")).containsExactly("before".repeat(200), "after".repeat(200));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void scatteredBroadcastsTakeNoMemoryPerGap(boolean onDisk) { // [bounded resources]
+        int devices = 200;
+        IntStream.range(0, devices).forEach(i -> addDevice("d" + i, "all/+"));
+        publishAlternately(400);
+        if (onDisk) {
+            bucket.spillAll(1 << 16);
+        }
+        long bytes = bucket.owner.statistics().bytes() + bucket.owner.savedBytes();
+
+        assertThat(total(recall(1)).queued()).isEqualTo(200L * devices);
+
+        assertThat(bucket.owner.statistics().bytes() + bucket.owner.savedBytes() - bytes)
+                .isLessThan(1_000);
+        assertThat(total(recall(2))).as("a repeated recall").isEqualTo(RecallCounts.NONE);
+        assertThat(receive("d7")).startsWith("m1", "m3", "m5").noneMatch(text -> text.matches(".*[02468]"));
+    }
+
+    private RecallCounts total(MaintenanceCommand.Recall command) {
+        Result.Recalled result = bucket.runQuietly(command);
+        bucket.loadAll();
+        return result.state() == State.DONE ? result.counts() : result.counts().plus(total(command));
+    }
+
     @Test
-    void aLongQueueWithAlternatingMessagesIsMergedAgain() {
+    void scatteredMessagesOnDiskLeaveTheirRunWhole() {
         addDevice("d", "all/+");
-        IntStream.range(0, 600).forEach(i -> bucket.publishQuietly(i % 2 == 0 ? "all/firmware" : "all/other", "m" + i));
+        publishAlternately(600);
+        bucket.spillAll(1 << 10);
+        long bytes = bucket.owner.statistics().bytes();
+
+        bucket.run(recall(1));
+        bucket.batch(new MaintenanceCommand.LoadSpilled(
+                bucket.disk.execute(bucket.owner.spilled().plan(TestBucket.BUDGET))));
+
+        assertThat(bucket.<Result.Recalled>runQuietly(recall(1)).counts().queued())
+                .isEqualTo(300);
+        assertThat(bucket.owner.statistics().bytes() - bytes).isLessThan(500);
+        bucket.loadAll();
+        assertThat(bucket.describe("d").queue().messages())
+                .as("after the compaction")
+                .isEqualTo(300);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 40})
+    void aDeviceThatConnectsBeforeTheRecallReachesItGetsNothing(int devices) {
+        IntStream.range(0, devices).forEach(i -> addDevice("d" + i, "all/+"));
+        publishAlternately(4);
+
+        bucket.run(confirmation(1));
+
+        assertThat(receive("d0")).containsExactly("m1", "m3");
+        assertThat(finish(recall(1))).isEqualTo(RecallCounts.of(RecallSelector.Verdict.RECALLED, 2L * devices));
+    }
+
+    @Test
+    void aRecallWhoseSenderHasFailedCompletesByItself() {
+        addDevice("d", "all/+");
+        long bytes = bucket.owner.statistics().bytes();
+        bucket.publish("all/firmware", "wrong");
+        bucket.run(confirmation(1));
+
+        bucket.advanceSeconds(360);
+        bucket.tick();
+
+        assertThat(bucket.describe("d").queue().messages()).isZero();
+        assertThat(bucket.owner.statistics().bytes()).isEqualTo(bytes);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UNSENT, 0, 1", "WITH_SENT, 0, 0", "WITH_SENT, 1, 0"})
+    void aDeviceThatMayHaveTheMessageIsListed(RecallScope scope, int spills, int redelivered) {
+        addDevice("asleep", "all/+");
+        long epoch = bucket.connect("in-tunnel").epoch();
+        bucket.subscribe("in-tunnel", epoch, "all/+", QoS.AT_LEAST_ONCE);
+        bucket.publish("all/firmware", "wrong".repeat(100));
+        bucket.close("in-tunnel", epoch);
+        IntStream.range(0, spills).forEach(_ -> bucket.spillAll(1 << 10));
+
+        Result.Recalled result = bucket.run(recall(1, scope));
+        bucket.loadAll();
+        result = result.state() == State.DONE ? result : bucket.run(recall(1, scope));
+
+        assertThat(result.sentTo()).containsExactly("in-tunnel");
+        assertThat(receive("in-tunnel")).filteredOn(text -> !text.isEmpty()).hasSize(redelivered);
+    }
+
+    @Test
+    void aMessageThatItsConnectionReturnsUnsentIsDropped() {
+        long epoch = bucket.connect("d").epoch();
+        bucket.subscribe("d", epoch, "all/+", QoS.AT_LEAST_ONCE);
+        publishAlternately(2);
+
+        assertThat(bucket.<Result.Recalled>run(recall(1)).withdrawn())
+                .singleElement()
+                .extracting(Result.Recalled.Withdrawn::sequences)
+                .isEqualTo(List.of(1L));
+        bucket.close("d", epoch, false, 0);
+
+        assertThat(receive("d")).containsExactly("m1");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aLongQueueWithAlternatingMessagesIsMergedAgain(RecallScope scope) {
+        addDevice("d", "all/+");
+        publishAlternately(600);
         bucket.spillAll(1 << 10);
 
-        assertThat(finish(recall(1)).queued()).isEqualTo(300);
+        assertThat(finish(recall(1, scope)).queued()).isEqualTo(300);
 
         bucket.loadAll();
         assertThat(bucket.owner.statistics().bytes()).isLessThan(4_000);
@@ -116,13 +241,15 @@ class RecallsTest {
         }
         SessionSelection one = new SessionSelection("d", false, SessionSelection.ALSO_CONNECTED);
 
-        assertThat(finish(new MaintenanceCommand.Recall(1, FIRMWARE, one, true, false)))
+        assertThat(finish(new MaintenanceCommand.Recall(1, FIRMWARE, one, true, false, RecallScope.UNSENT)))
                 .isEqualTo(RecallCounts.ofDelayed(0, 1));
         for (boolean dryRun : List.of(true, false)) {
-            assertThat(finish(new MaintenanceCommand.Recall(2, FIRMWARE, SessionSelection.ALL, true, dryRun)))
+            assertThat(finish(new MaintenanceCommand.Recall(
+                            2, FIRMWARE, SessionSelection.ALL, true, dryRun, RecallScope.UNSENT)))
                     .isEqualTo(RecallCounts.ofDelayed(1, 0));
         }
-        assertThat(finish(new MaintenanceCommand.Recall(3, FIRMWARE, SessionSelection.ALL, true, true)))
+        assertThat(finish(new MaintenanceCommand.Recall(
+                        3, FIRMWARE, SessionSelection.ALL, true, true, RecallScope.UNSENT)))
                 .isEqualTo(RecallCounts.NONE);
     }
 
@@ -159,7 +286,7 @@ class RecallsTest {
 
     private long skipped(String id, String filter, String tenant) {
         RecallSelector selector = new RecallSelector(id, filter, tenant, Long.MAX_VALUE);
-        return finish(new MaintenanceCommand.Recall(1, selector, SessionSelection.ALL, true, false))
+        return finish(new MaintenanceCommand.Recall(1, selector, SessionSelection.ALL, true, true, RecallScope.UNSENT))
                 .skipped();
     }
 
@@ -175,15 +302,27 @@ class RecallsTest {
     }
 
     @Test
-    void messagesThatStayForLackOfMemoryAreReported() {
+    void formatVersion15ReportsMessagesThatStayForLackOfMemory() {
         IntStream.range(0, 40).forEach(i -> addDevice("d" + i, "all/+"));
         List.of("before", "firmware").forEach(name -> bucket.publish("all/" + name, name));
         bucket.room = MemoryPressure.NOTHING;
-        RecallCounts first = finish(recall(1));
+        RecallCounts first = finish(recall(1, RecallScope.SWEPT));
         bucket.room = MemoryPressure.ALL;
 
         assertThat(first.skipped()).isPositive().isEqualTo(40 - first.queued());
         assertThat(finish(recall(2)).queued()).isEqualTo(first.skipped());
+    }
+
+    @Test
+    void aFullNodeRecallsEverything() {
+        IntStream.range(0, 40).forEach(i -> addDevice("d" + i, "all/+"));
+        List.of("before", "firmware").forEach(name -> bucket.publish("all/" + name, name));
+
+        bucket.room = MemoryPressure.NOTHING;
+        assertThat(finish(recall(1))).isEqualTo(RecallCounts.of(RecallSelector.Verdict.RECALLED, 40));
+        bucket.room = MemoryPressure.ALL;
+
+        assertThat(receive("d39")).containsExactly("before");
     }
 
     @Test
@@ -203,8 +342,10 @@ class RecallsTest {
         }
         assertThat(states).containsExactly(State.READING, State.READING, State.READING, State.STALLED);
 
-        bucket.advanceSeconds(360);
-        bucket.tick();
+        for (int seconds : List.of(360, 31)) { // the others continue by themselves, until they stall too
+            bucket.advanceSeconds(seconds);
+            bucket.tick();
+        }
         assertThat(bucket.owner.statistics().bytes()).isEqualTo(bytes);
     }
 

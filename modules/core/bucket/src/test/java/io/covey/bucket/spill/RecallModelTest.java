@@ -15,14 +15,17 @@ import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.event.ClientEvent;
 import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.bucket.model.recall.RecallCounts;
+import io.covey.bucket.model.recall.RecallScope;
 import io.covey.bucket.model.recall.RecallSelector;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.TopicFilters;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -31,7 +34,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A recall must leave each session with what a plain list has left, wherever the messages wait: through spills, late and
+ * From its first command on, a recall must leave each session with what a plain list has left, and count exactly what it
+ * removes, wherever the messages wait: through spills, late and
  * repeated loads, new owners and restarts, and while clients publish and consume. {@link TestBucket} compares the
  * replicas and a snapshot after each batch. {@code -Dcovey.spill.seeds=N} runs more seeds.
  */
@@ -50,11 +54,11 @@ class RecallModelTest {
     private final List<Device> devices = new ArrayList<>();
     private final List<String> cancelled = new ArrayList<>();
     private final List<String> receipts = new ArrayList<>();
+    private final Set<String> sentTo = new HashSet<>();
     private int published;
     private long recalled;
 
-    /** The recall that is removing messages, or null. */
-    private MaintenanceCommand.Recall running;
+    private boolean running;
 
     /** The oracle. */
     private static final class Device {
@@ -65,6 +69,9 @@ class RecallModelTest {
 
         /** How many of the first messages any connection has got. */
         int sent;
+
+        /** The recalled messages that the bucket may still store. */
+        int recalled;
 
         Device(String id) {
             this.id = id;
@@ -97,7 +104,12 @@ class RecallModelTest {
             devices.forEach(this::compare);
         }
         bucket.spill = null;
-        devices.forEach(device -> consume(device, Integer.MAX_VALUE));
+        for (Device device : devices) {
+            consume(device, Integer.MAX_VALUE);
+            fetch(device);
+            bucket.loadAll(); // only recalled messages are left
+            assertThat(fetch(device)).isEmpty();
+        }
         devices.forEach(device ->
                 bucket.close(device.id, bucket.open(device.id, true, 0).epoch()));
         do {
@@ -169,38 +181,69 @@ class RecallModelTest {
             case 1 -> new SessionSelection("*1", true, SessionSelection.ALSO_CONNECTED);
             default -> SessionSelection.ALL;
         };
-        MaintenanceCommand.Recall dryRun = new MaintenanceCommand.Recall(-id, selector, sessions, false, true);
+        boolean busy = random.nextBoolean();
+        RecallScope scope = !busy && random.nextBoolean() ? RecallScope.WITH_SENT : RecallScope.UNSENT;
+        MaintenanceCommand.Recall dryRun = new MaintenanceCommand.Recall(-id, selector, sessions, false, true, scope);
         RecallCounts found = run(dryRun, false);
         devices.forEach(this::compare);
         assertThat(found.queued() + found.sent() + found.newer()).isEqualTo(count(dryRun, device -> device.queue));
         assertThat(found.sent()).isLessThanOrEqualTo(count(dryRun, device -> device.queue.subList(0, device.sent)));
 
-        boolean busy = random.nextBoolean();
+        MaintenanceCommand.Recall recall = new MaintenanceCommand.Recall(id, selector, sessions, false, false, scope);
+        long selected = count(recall, device -> device.queue);
+        List<String> mayHave = devices.stream()
+                .filter(device -> device.queue.subList(0, device.sent).stream()
+                        .anyMatch(message -> selects(recall, device, message)
+                                && (scope == RecallScope.UNSENT || isOlder(message, recall))))
+                .map(device -> device.id)
+                .toList();
+        bucket.run(new MaintenanceCommand.Recall(id, selector, sessions, true, false, scope));
         long before = recalled;
-        running = new MaintenanceCommand.Recall(id, selector, sessions, false, false);
-        RecallCounts counts = run(running, busy);
-        for (Device device : devices) {
-            if (device.connected) {
-                fetch(device);
-            }
-            device.queue.subList(device.sent, device.queue.size()).removeIf(message -> takes(device, message));
-        }
+        devices.forEach(device -> removeFromOracle(recall, device));
+        running = true;
+        RecallCounts counts = run(recall, busy);
+        running = false;
+
         assertThat(counts.queued()).isEqualTo(recalled - before);
         if (!busy) {
-            assertThat(counts.sent() + counts.newer()).isEqualTo(count(running, device -> device.queue));
+            assertThat(counts.queued() + counts.sent() + counts.newer()).isEqualTo(selected);
+            assertThat(sentTo).containsAll(mayHave);
         }
         if (devices.stream().noneMatch(device -> device.connected) && !busy) {
             assertThat(counts).isEqualTo(found);
-            assertThat(counts.sent()).isEqualTo(count(running, device -> device.queue.subList(0, device.sent)));
+            assertThat(sentTo).containsExactlyInAnyOrderElementsOf(mayHave);
         }
-        running = null;
+    }
+
+    private static boolean isOlder(Message message, MaintenanceCommand.Recall recall) {
+        return message.publishedAtMillis() <= recall.messages().untilMillis();
+    }
+
+    private void removeFromOracle(MaintenanceCommand.Recall recall, Device device) {
+        for (int i = device.queue.size() - 1; i >= 0; i--) {
+            Message message = device.queue.get(i);
+            boolean sent = i < device.sent;
+            if (selects(recall, device, message)
+                    && isOlder(message, recall)
+                    && (!sent || recall.scope() == RecallScope.WITH_SENT)) {
+                device.queue.remove(i);
+                device.recalled++;
+                device.sent -= sent ? 1 : 0;
+                recalled += sent ? 0 : 1;
+                if (message.isTracked()) {
+                    cancelled.add((sent ? "unconfirmed " : "dropped ") + device.id + " " + TestBucket.text(message));
+                }
+            }
+        }
     }
 
     private RecallCounts run(MaintenanceCommand.Recall command, boolean busy) {
         RecallCounts counts = RecallCounts.NONE;
-        for (int slice = 0; slice < 300; slice++) {
+        sentTo.clear();
+        for (int slice = 0; slice < 1_000; slice++) { // a log is read once for each set of earlier recalls
             Result.Recalled result = bucket.run(command);
             counts = counts.plus(result.counts());
+            sentTo.addAll(result.sentTo());
             if (result.state() == State.DONE) {
                 return counts;
             }
@@ -234,33 +277,24 @@ class RecallModelTest {
                         : selector.id().equals(TestBucket.text(message)));
     }
 
-    /** Returns whether the running recall removes an unsent message, and records that it has. */
-    private boolean takes(Device device, Message message) {
-        if (running == null
-                || !selects(running, device, message)
-                || message.publishedAtMillis() > running.messages().untilMillis()) {
-            return false;
-        }
-        recalled++;
-        if (message.isTracked()) {
-            cancelled.add(device.id + " " + TestBucket.text(message));
-        }
-        return true;
-    }
-
-    /** Returns the messages in flight, which must be the oldest except for those that a running recall has removed. */
+    /** Returns the messages in flight, which must be the oldest. It completes the placeholders of withdrawn ones. */
     private List<QueueEntry> fetch(Device device) {
         List<QueueEntry> entries = bucket.<Result.Dispatched>runQuietly(new Command.Fetch(device.id, device.epoch, 0))
                 .entries();
-        for (int i = 0; i < entries.size(); i++) {
-            String text = TestBucket.text(entries.get(i).message());
-            while (!TestBucket.text(device.queue.get(i)).equals(text)) {
-                Message missing = device.queue.remove(i);
-                assertThat(i >= device.sent && takes(device, missing))
-                        .as("%s gets %s instead of %s", device.id, text, TestBucket.text(missing))
-                        .isTrue();
-            }
+        long[] placeholders = entries.stream()
+                .filter(entry -> entry.message().topic().isEmpty())
+                .mapToLong(QueueEntry::sequence)
+                .toArray();
+        if (placeholders.length > 0) {
+            bucket.runQuietly(new Command.Acknowledge(device.id, device.epoch, placeholders, new long[0]));
+            return fetch(device);
         }
+        assertThat(TestBucket.texts(entries))
+                .as(device.id)
+                .isEqualTo(device.queue.stream()
+                        .limit(entries.size())
+                        .map(TestBucket::text)
+                        .toList());
         device.sent = Math.max(device.sent, entries.size());
         return entries;
     }
@@ -273,7 +307,7 @@ class RecallModelTest {
             device.connected = true;
         }
         for (int i = 0; i < count && !device.queue.isEmpty(); i++) {
-            if (fetch(device).isEmpty() && running == null) {
+            if (fetch(device).isEmpty() && !running) {
                 bucket.loadAll();
                 assertThat(fetch(device)).as("progress of %s", device.id).isNotEmpty();
             }
@@ -294,11 +328,16 @@ class RecallModelTest {
                         new Command.DescribeSession(device.id))
                 .session()
                 .queue();
-        assertThat(queue.messages()).as(device.id).isEqualTo(device.queue.size());
-        assertThat(queue.bytes())
-                .isEqualTo(device.queue.stream()
-                        .mapToLong(message -> QueueEntry.queueBytes(message, 0))
-                        .sum());
+        assertThat(queue.messages())
+                .as(device.id)
+                .isBetween(device.queue.size(), device.queue.size() + device.recalled);
+        device.recalled = queue.messages() - device.queue.size();
+        if (device.recalled == 0) {
+            assertThat(queue.bytes())
+                    .isEqualTo(device.queue.stream()
+                            .mapToLong(message -> QueueEntry.queueBytes(message, 0))
+                            .sum());
+        }
     }
 
     private void collectReceipts() {
@@ -307,8 +346,9 @@ class RecallModelTest {
             for (ClientEvent event : ((OutboxEffect.PublishEvents) page.effect()).events()) {
                 DeliveryOutcome outcome = (DeliveryOutcome) event.detail();
                 if (!outcome.label().equals("acknowledged")) {
-                    assertThat(outcome.label() + " " + outcome.reason()).isEqualTo("dropped cancelled");
-                    receipts.add(event.clientId() + " " + outcome.message().id());
+                    assertThat(outcome.reason()).isEqualTo("cancelled");
+                    receipts.add(outcome.label() + " " + event.clientId() + " "
+                            + outcome.message().id());
                 }
             }
             bucket.runQuietly(new Command.FinishOutbox(new long[] {page.number()}));

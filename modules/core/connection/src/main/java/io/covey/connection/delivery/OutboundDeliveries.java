@@ -23,7 +23,9 @@ import io.covey.protocol.packet.PubRec;
 import io.covey.protocol.packet.PubRel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +67,12 @@ public final class OutboundDeliveries {
     /** Null unless the ACL denies messages of a persistent session. */
     private @Nullable WithheldDeliveries withheld;
 
+    /** Null unless the client may hold Packet Identifiers that its session does not know. */
+    private @Nullable StaleIdReleases staleIds;
+
+    /** The recalled sequences above {@link #lastSent}, or null if there are none. Bounded by the session's window. */
+    private @Nullable NavigableSet<Long> recalled;
+
     /** The source of a persistent session's messages; null for a transient session. */
     private @Nullable DeliverySequencer sequencer;
 
@@ -76,7 +84,7 @@ public final class OutboundDeliveries {
     /** The highest sequence that was sent or skipped. */
     private long lastSent;
 
-    /** Whether a persistent session's message has expired here, and the bucket may still have it. */
+    /** Whether a persistent session's message has expired or was recalled here, and the bucket may still have it. */
     private boolean expiryUnconfirmed;
 
     private boolean awaitsConfirmation;
@@ -187,6 +195,7 @@ public final class OutboundDeliveries {
             parkedFrom = opened.nextSequence();
             parkedBelow = opened.parkedBelow();
             checks.resumed(opened);
+            staleIds = opened.staleIdsFrom() == 0 ? null : new StaleIdReleases(effects, output, opened.staleIdsFrom());
             Result.WithheldState state = opened.withheld();
             if (state != null) {
                 withheld(nowMillis).resume(state, Math.max(lastSent + 1, parkedBelow));
@@ -198,10 +207,17 @@ public final class OutboundDeliveries {
             if (entry.state() == QueueEntry.State.RECEIVED) {
                 resendPubRel(entry.sequence());
             } else {
-                waitingMessages().add(entry);
+                addWaiting(entry);
             }
         }
         sendWaiting(nowMillis);
+    }
+
+    private void addWaiting(QueueEntry entry) {
+        waitingMessages().add(entry);
+        if (staleIds != null) {
+            staleIds.prepare(entry);
+        }
     }
 
     private void resendPubRel(long sequence) {
@@ -225,6 +241,12 @@ public final class OutboundDeliveries {
                 ? new WithheldDeliveries(effects, checks, window, waitingMessages(), nowMillis)
                 : withheld;
         return withheld;
+    }
+
+    /** Handles the result of {@link ConnectionEffects#recordFreeIds}. */
+    public void freeIdsRecorded(long belowSequence, long nowMillis) {
+        Objects.requireNonNull(staleIds).recorded(belowSequence);
+        sendWaiting(nowMillis);
     }
 
     /** Handles the result of {@link ConnectionEffects#withhold}, after its dispatched entries. */
@@ -257,12 +279,12 @@ public final class OutboundDeliveries {
         window.add(sequence);
         boolean mustCheck = unread != null
                 || expiryUnconfirmed
-                || withheld != null
+                || awaitsResponses()
                 || checks.mustWithhold(delivery, false, lent, nowMillis);
         if (waiting() == 0 && !mustCheck && hasWindowSpace() && hasPacketId(sequence)) {
             send(sequence, delivery, false, nowMillis);
         } else {
-            waitingMessages().add(new QueueEntry(sequence, delivery, QueueEntry.State.HANDED, false));
+            addWaiting(new QueueEntry(sequence, delivery, QueueEntry.State.HANDED, false));
             if (mustCheck) {
                 sendWaiting(nowMillis);
             }
@@ -276,7 +298,7 @@ public final class OutboundDeliveries {
         if (entry.state() == QueueEntry.State.RECEIVED) {
             resendPubRel(entry.sequence());
         } else {
-            waitingMessages().add(entry);
+            addWaiting(entry);
         }
         sendWaiting(nowMillis);
     }
@@ -356,7 +378,7 @@ public final class OutboundDeliveries {
     private void deliverAtMostOnce(Delivery delivery, long nowMillis) {
         if (writable
                 && unread == null
-                && (withheld == null || waiting() == 0 || !hasWindowSpace())
+                && (!awaitsResponses() || waiting() == 0 || !hasWindowSpace())
                 && (sequencer == null || !sequencer.isBehind())) {
             sendAtMostOnce(delivery, nowMillis);
             return;
@@ -399,6 +421,11 @@ public final class OutboundDeliveries {
         }
     }
 
+    /** Returns whether a message may have to wait for the bucket or the client, although the window has space. */
+    private boolean awaitsResponses() {
+        return withheld != null || staleIds != null;
+    }
+
     private boolean hasWindowSpace() {
         // [MQTT-4.9.0-2]
         // [MQTT-3.3.4-9]
@@ -421,7 +448,8 @@ public final class OutboundDeliveries {
         while (entries != null
                 && entries.size() > 0
                 && hasWindowSpace()
-                && hasPacketId(entries.first().sequence())) {
+                && hasPacketId(entries.first().sequence())
+                && (staleIds == null || !staleIds.delays(entries.first()))) {
             WithheldDeliveries.Step step = examine(entries.first(), nowMillis);
             if (step == WithheldDeliveries.Step.WAIT) {
                 break;
@@ -452,11 +480,28 @@ public final class OutboundDeliveries {
         }
         if (unread != null) {
             long position = sequencer == null ? Long.MAX_VALUE : sequencer.nextSequence();
-            // A message that waits for the bucket's response is not overtaken [message ordering].
+            // A message that waits for a response is not overtaken [message ordering].
             sendUnread(
-                    withheld != null && hasWindowSpace() ? Math.min(position, firstWaitingSequence()) : position,
+                    awaitsResponses() && hasWindowSpace() ? Math.min(position, firstWaitingSequence()) : position,
                     nowMillis);
         }
+    }
+
+    /** Skips the messages that an operator has recalled, unless this or an earlier connection has sent them. */
+    public void recalled(List<Long> sequences) {
+        for (long sequence : sequences) {
+            if (sequence > lastSent && sequence >= parkedBelow) {
+                recalled = recalled == null ? new TreeSet<>() : recalled;
+                recalled.add(sequence);
+            }
+        }
+    }
+
+    private boolean takeRecalled(NavigableSet<Long> sequences, long sequence) {
+        boolean found = sequences.contains(sequence);
+        sequences.headSet(sequence, true).clear();
+        recalled = sequences.isEmpty() ? null : sequences;
+        return found;
     }
 
     /** Resumes sending, because the bucket has released the expired messages. */
@@ -477,6 +522,11 @@ public final class OutboundDeliveries {
         lastSent = Math.max(lastSent, sequence);
         if (delivery.message().isTracked()) {
             track(sequence, delivery.message());
+        }
+        if (recalled != null && takeRecalled(recalled, sequence)) {
+            expiryUnconfirmed = true;
+            done(sequence, DeliveryOutcome.CANCELLED);
+            return;
         }
         if (delivery.qos() == QoS.AT_MOST_ONCE) {
             if (!dup && skipReason(delivery, nowMillis) == null) { // with dup, an earlier connection may have sent it
@@ -629,6 +679,9 @@ public final class OutboundDeliveries {
 
     /** Handles a PUBCOMP with any reason code. */
     public void pubComp(PubComp packet, long nowMillis) {
+        if (staleIds != null && staleIds.complete(packet.packetId())) {
+            return;
+        }
         long sequence = window.candidate(packet.packetId());
         switch (window.state(sequence)) {
             case OutboundWindow.FREE, OutboundWindow.UNSENT -> {}

@@ -61,6 +61,9 @@ public interface ConnectionEffects {
     /** Calls {@code Connection.acknowledgementsConfirmed} once the bucket has stored all earlier acknowledgements. */
     void confirmAcknowledgements();
 
+    /** Submits a {@code RecordFreeIds}, and calls {@code OutboundDeliveries.freeIdsRecorded} once the bucket has it. */
+    void recordFreeIds(long belowSequence);
+
     /** Sends a {@code Command.Withhold} with these fields. The result goes to {@code OutboundDeliveries.withheld}. */
     void withhold(long checkedBelow, long[] denied, int heldMessages, long heldBytes, boolean recheck, long acl);
 

@@ -112,7 +112,9 @@ public final class BackupRestore {
                 disk.create(DRILL_FILE).close();
                 disk.forceDirectory();
             }
-            new NodeIdentity(target.node(), target.cluster(), result.partitions()).write(disk);
+            new NodeIdentity(target.node(), target.cluster(), result.partitions())
+                    .withFormat(sink.formatMin())
+                    .write(disk);
             return result;
         } catch (IOException | RuntimeException | OutOfMemoryError failure) {
             for (String name : disk.list()) { // the directory was empty and is locked, so all files are ours

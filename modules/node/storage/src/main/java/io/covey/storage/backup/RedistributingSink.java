@@ -4,6 +4,7 @@ import io.covey.bucket.Bucket;
 import io.covey.bucket.Redistribution;
 import io.covey.bucket.chunk.Chunk;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.spill.ChunkRouter;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.SplicedBytes;
@@ -56,6 +57,7 @@ final class RedistributingSink implements BackupReader.Sink, AutoCloseable {
     private boolean changesCount;
     private int[] fragmentCounts = {};
     private long largestBucketBytes;
+    private boolean hasUpgraded;
 
     RedistributingSink(Disk disk, BackupRestore.Target target) {
         this.disk = disk;
@@ -87,13 +89,27 @@ final class RedistributingSink implements BackupReader.Sink, AutoCloseable {
                     + countBefore + " partitions");
         }
         overrides.putAll(bucket.adminRecords().permanent("setting"));
+        upgrade(bucket);
         router = redistribution.scan(partition, bucket);
-        unfinished.set(partition, changesCount || Redistribution.hasDeduplicationRecords(bucket));
+        unfinished.set(partition, changesCount || Redistribution.changesOnResume(bucket));
         snapshot(partition).write(disk, bucket.version(), bytes, bytes.length);
         if (!changesCount) {
             largestBucketBytes =
                     Math.max(largestBucketBytes, bucket.statistics().bytes());
         }
+    }
+
+    /** Raises the format before the first start would, because an older one cannot mark the QoS 2 state as uncertain. */
+    private void upgrade(Bucket bucket) {
+        if (formatLimit >= FormatVersion.UNCERTAIN_QOS_2
+                && bucket.statistics().sessions().all() > 0) {
+            hasUpgraded |= bucket.upgradeTo(FormatVersion.UNCERTAIN_QOS_2);
+        }
+    }
+
+    /** Returns the format version that the directory's identity must record. */
+    int formatMin() {
+        return hasUpgraded ? FormatVersion.UNCERTAIN_QOS_2 : FormatVersion.OLDEST;
     }
 
     private SnapshotFile snapshot(int partition) {
@@ -127,10 +143,11 @@ final class RedistributingSink implements BackupReader.Sink, AutoCloseable {
         }
         for (int partition : unfinished.stream().toArray()) {
             Bucket bucket = Bucket.restore(snapshot(partition).read(disk), BucketLimits.DEFAULT);
+            upgrade(bucket);
             if (changesCount) {
                 split(partition, bucket);
             } else {
-                redistribution.discardFinishedRecords(partition, bucket);
+                redistribution.resume(partition, bucket);
                 snapshot(partition).write(disk, bucket.version(), bucket.snapshot());
             }
         }

@@ -3,7 +3,11 @@ package io.covey.storage.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.covey.bucket.Bucket;
+import io.covey.bucket.Redistribution;
 import io.covey.bucket.batch.Spill;
+import io.covey.bucket.model.BucketLimits;
+import io.covey.protocol.ByteReader;
 import io.covey.storage.Durability;
 import io.covey.storage.ExpectedChunks;
 import io.covey.storage.StorageException;
@@ -66,7 +70,10 @@ class SpillBackupTest {
                         300,
                         partition == 0 ? 4_000 : 100,
                         partition < 2 ? new Spill(0, 32 << 10) : null);
-                digests[partition] = node.bucket(partition).digest();
+                Bucket restored = Bucket.restore(
+                        new ByteReader(node.bucket(partition).serialize().toByteArray()), BucketLimits.DEFAULT);
+                new Redistribution(PARTITIONS, PARTITIONS).resume(partition, restored);
+                digests[partition] = restored.digest();
                 BackupSection section = new BackupSection(partition, node.bucket(partition));
                 List<ChunkSupplier> suppliers = List.of(node.journal.chunks());
                 for (byte[] piece = section.next(suppliers); piece != null; piece = section.next(suppliers)) {

@@ -3,6 +3,7 @@ package io.covey.storage.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.covey.bucket.Redistribution;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.storage.Durability;
 import io.covey.storage.RecoveredReplica;
@@ -119,6 +120,7 @@ class DoctorTest {
         List<RecoveredReplica> copies = directory.recover(BucketLimits.DEFAULT);
         directory.close();
         for (int i = 0; i < 3; i++) {
+            new Redistribution(3, 3).resume(i, expected.get(i).bucket());
             assertThat(copies.get(i).bucket().digest())
                     .isEqualTo(expected.get(i).bucket().digest());
         }

@@ -7,6 +7,7 @@ import io.covey.api.SessionsApi.RecallRequest;
 import io.covey.api.SessionsApi.RecallResult;
 import io.covey.api.SessionsApi.RecallTarget;
 import io.covey.api.SessionsApi.RetainedMatches;
+import io.covey.api.binding.ApiJson;
 import io.covey.api.confirm.Effect;
 import io.covey.cli.operator.OperatorCommand;
 import io.covey.cli.rest.ApiResponse;
@@ -15,6 +16,9 @@ import io.covey.cli.rest.ConfirmOptions.Outcome;
 import io.covey.cli.rest.ManagementClient;
 import io.covey.cli.rest.NoResponseException;
 import io.covey.config.ConfigurationException;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +34,8 @@ import picocli.CommandLine.Option;
             "Example: covey recall --filter 'firmware/#' --dry-run"
         })
 public final class RecallCommand extends OperatorCommand {
+    private static final int LISTED_MAX = 1_000;
+
     @Option(names = "--id", paramLabel = "ID", description = "the messages with this User Property message-id")
     @Nullable
     String id;
@@ -53,6 +59,12 @@ public final class RecallCommand extends OperatorCommand {
     @Nullable
     String tenant;
 
+    @Option(
+            names = "--with-sent",
+            description =
+                    "also remove the messages that were sent and not acknowledged, so that they are not redelivered")
+    boolean withSent;
+
     @Mixin
     ConfirmOptions confirm = new ConfirmOptions();
 
@@ -65,18 +77,13 @@ public final class RecallCommand extends OperatorCommand {
             throw new ConfigurationException("--client and --sessions cannot be combined");
         }
         Outcome<RecallResult> outcome = send(new RecallTarget(id, filter, clientId, pattern, tenant));
-        System.out.println(
-                json()
-                        ? outcome.json("recalled", "sent", "newer", "delayedKept", "skipped")
-                        : (outcome.dryRun() ? "dry run, nothing was changed; this would recall " : "recalled ")
-                                + Effect.describe(outcome.counts())
-                                + "; already sent and not yet acknowledged: " + sum(outcome, RecallResult::sent));
+        print(outcome);
         warn(sum(outcome, RecallResult::newer), "published after the dry run; repeat the recall");
         warn(
                 sum(outcome, RecallResult::delayedKept),
                 "delayed, and not queued for any client yet; recall without --client and --sessions");
         long skipped = sum(outcome, RecallResult::skipped);
-        warn(skipped, "just being published or moved, deferred for a tenant, or the memory is full; repeat the recall");
+        warn(skipped, "just being published or moved, or deferred for a tenant; repeat the recall");
         RetainedMatches retained = outcome.last().value().retained();
         if (retained != null) {
             warn(retained);
@@ -87,13 +94,48 @@ public final class RecallCommand extends OperatorCommand {
         return Math.max(reportMissing(outcome, RecallResult::missing), skipped > 0 ? INCOMPLETE : 0);
     }
 
+    private void print(Outcome<RecallResult> outcome) {
+        List<String> sentTo = outcome.slices().stream()
+                .flatMap(slice -> slice.json().getJsonArray("sentTo", new JsonArray()).stream())
+                .map(String::valueOf)
+                .distinct()
+                .sorted()
+                .toList();
+        long sent = sum(outcome, RecallResult::sent);
+        boolean complete = sent == 0
+                || outcome.slices().stream().allMatch(slice -> slice.value().sentToComplete());
+        if (json()) {
+            JsonObject all = new JsonObject(outcome.json("recalled", "sent", "newer", "delayedKept", "skipped"));
+            System.out.println(
+                    ApiJson.format(all.put("sentTo", new JsonArray(sentTo)).put("sentToComplete", complete)));
+            return;
+        }
+        System.out.println((outcome.dryRun() ? "dry run, nothing was changed; this would recall " : "recalled ")
+                + Effect.describe(outcome.counts())
+                + "; already sent and not yet acknowledged: " + sent);
+        if (!sentTo.isEmpty()) {
+            String redelivery = outcome.dryRun() ? "would not get it again" : "will not get it again";
+            System.out.println(
+                    withSent
+                            ? "these clients may have a message, and " + redelivery + ":"
+                            : "these clients may have a message; add --with-sent to stop its redelivery:");
+        }
+        sentTo.stream().limit(LISTED_MAX).forEach(clientId -> System.out.println("  " + printable(clientId)));
+        if (sentTo.size() > LISTED_MAX) {
+            System.out.println("  and " + (sentTo.size() - LISTED_MAX) + " more, which --json lists");
+        }
+        if (!complete) {
+            System.err.println("covey: the list of the clients that may have a message is incomplete");
+        }
+    }
+
     private Outcome<RecallResult> send(RecallTarget target) throws InterruptedException {
         ManagementClient client = client();
         AtomicInteger requests = new AtomicInteger();
         try {
             return confirm.send(client, SessionsApi.RECALL, (step, withNew) -> {
                 requests.incrementAndGet();
-                return new RecallRequest(target, step, withNew);
+                return new RecallRequest(target, step, withNew, withSent);
             });
         } catch (NoResponseException failure) {
             boolean mayHaveStarted = failure.isConnectionLost() || requests.get() > 1;

@@ -9,6 +9,7 @@ import io.covey.api.GroupsApi.RewindView;
 import io.covey.api.confirm.Effect;
 import io.covey.broker.declared.DeclaredGroup;
 import io.covey.broker.declared.GroupRewinds;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.rewind.HistoryRange;
 import io.covey.bucket.rewind.HistoryStatus;
 import io.covey.bucket.rewind.Rewind;
@@ -62,7 +63,7 @@ final class RewindRoutes {
                         : new RewindView(
                                 state,
                                 ClusterTime.toInstant(last.id(), nowMillis),
-                                last.expected(),
+                                Math.max(last.expected(), status.requeued()),
                                 status.sent(),
                                 status.skipped()));
     }
@@ -91,7 +92,7 @@ final class RewindRoutes {
                             .compose(messages -> removal.isDryRun()
                                     ? Future.succeededFuture(messages)
                                     : start(group, new Rewind(removal.asOfMillis(), range, messages))
-                                            .map(messages))
+                                            .compose(started -> recount(group, started, removal)))
                             .map(messages -> {
                                 removal.counts().add(Effect.MESSAGES, messages);
                                 return response(group, range, repeated, removal);
@@ -180,6 +181,27 @@ final class RewindRoutes {
                         throw new ApiException(
                                 RunningBroker.UNAVAILABLE,
                                 "a partition of the group is unavailable; nothing was changed; retry");
+                });
+    }
+
+    /** Counts again, because the rewind also includes what the group has delivered since the first count. */
+    private Future<Long> recount(DeclaredGroup group, Rewind started, Removal removal) {
+        if (broker.requireServing().state().members().formatVersion() < FormatVersion.COUNTED_REWINDS) {
+            return Future.succeededFuture(started.expected());
+        }
+        if (removal.isConfirmed()) {
+            removal.keepAlive();
+        }
+        return groups.<GroupRewinds.Count>call(done -> groups.port()
+                        .rewinds()
+                        .countStarted(group.filter(), started, removal.scan()::isCancelled, done))
+                .map(count -> {
+                    if (count.outcome() != GroupRewinds.Outcome.DONE) {
+                        throw new ApiException(
+                                RunningBroker.UNAVAILABLE,
+                                "the rewind has started, but its messages could not be counted; the group shows its progress");
+                    }
+                    return count.messages();
                 });
     }
 

@@ -14,7 +14,9 @@ import io.covey.broker.recall.RecallPort;
 import io.covey.broker.recall.RecallProgress;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.SessionSelection;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.recall.RecallCounts;
+import io.covey.bucket.model.recall.RecallScope;
 import io.covey.bucket.model.recall.RecallSelector;
 import io.covey.bucket.recall.Recalls;
 import io.covey.management.clients.SessionSelector;
@@ -38,6 +40,8 @@ import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -46,7 +50,11 @@ import org.jspecify.annotations.Nullable;
 /** The route that recalls queued and delayed messages. Confined to the management event loop. */
 public final class RecallRoutes implements Routes {
     private static final int NOT_FOUND = 404;
+    private static final int CONFLICT = 409;
     private static final int TOO_MANY_REQUESTS = 429;
+
+    /** Bounds a response. A confirmed recall ends its slice instead of omitting clients. */
+    private static final int SENT_TO_MAX = 100_000;
 
     /** How often a running recall checks whether its caller has cancelled it. */
     private static final int STEP_MILLIS = 200;
@@ -75,11 +83,12 @@ public final class RecallRoutes implements Routes {
         validate(target);
         Namespace namespace = TenantParameter.namespace(target.tenant());
         Node node = broker.requireServing();
+        RecallScope scope = scope(request, node.state().members().formatVersion());
         Removal removal = new Removal(
                 reply,
                 request.confirmation(),
-                List.of("recall", target),
-                describe(target),
+                List.of(request.withSent() ? "recall with sent" : "recall", target),
+                describe(target) + (request.withSent() ? ", including the sent ones" : ""),
                 broker.clusterMillis(),
                 Effect.MESSAGES,
                 Effect.DELAYED);
@@ -98,7 +107,7 @@ public final class RecallRoutes implements Routes {
         RecallProgress start = startOf(removal);
         Run run = new Run(
                 node.recalls(),
-                new RecallPort.Request(messages, selection(pattern), removal.isDryRun()),
+                new RecallPort.Request(messages, selection(pattern), removal.isDryRun(), scope),
                 removal,
                 reply);
         removal.keepAlive();
@@ -108,6 +117,17 @@ public final class RecallRoutes implements Routes {
                         ? requireSession(node, Objects.requireNonNull(clients))
                         : SessionSelector.requireUnambiguous(broker, removal, pattern);
         checked.onComplete(valid -> run.step(start), removal::fail);
+    }
+
+    private static RecallScope scope(RecallRequest request, int format) {
+        if (format >= FormatVersion.RECALL_RULES) {
+            return request.withSent() ? RecallScope.WITH_SENT : RecallScope.UNSENT;
+        }
+        if (request.withSent()) {
+            throw new ApiException(
+                    CONFLICT, "withSent needs format version " + FormatVersion.RECALL_RULES + "; complete the upgrade");
+        }
+        return RecallScope.SWEPT;
     }
 
     /** Fails with status 404 if the client has no session. */
@@ -196,6 +216,8 @@ public final class RecallRoutes implements Routes {
         private final Removal removal;
         private final Reply<RecallResult> reply;
         private RecallCounts counts = RecallCounts.NONE;
+        private final Set<String> sentTo = new TreeSet<>();
+        private boolean omitsClients;
 
         Run(RecallPort port, RecallPort.Request request, Removal removal, Reply<RecallResult> reply) {
             this.port = port;
@@ -218,6 +240,13 @@ public final class RecallRoutes implements Routes {
 
         private void proceed(RecallPort.Outcome outcome) {
             counts = counts.plus(outcome.counts());
+            for (String clientId : outcome.sentTo()) {
+                if (sentTo.size() < SENT_TO_MAX || removal.isConfirmed()) {
+                    sentTo.add(clientId);
+                } else {
+                    omitsClients |= !sentTo.contains(clientId);
+                }
+            }
             removal.counts().add(Effect.MESSAGES, outcome.counts().queued());
             removal.counts().add(Effect.DELAYED, outcome.counts().delayed());
             removal.scan()
@@ -233,7 +262,9 @@ public final class RecallRoutes implements Routes {
                 new RetainedSearch(broker, request.messages())
                         .run(new Scan(reply.context()))
                         .onComplete(this::respond, removal::fail);
-            } else if (removal.scan().isCancelled() || removal.isSliceOver()) {
+            } else if (removal.scan().isCancelled()
+                    || removal.isSliceOver()
+                    || (removal.isConfirmed() && sentTo.size() >= SENT_TO_MAX)) {
                 removal.leaveRest(outcome.progress().text());
                 respond(null);
             } else {
@@ -245,6 +276,8 @@ public final class RecallRoutes implements Routes {
             reply.send(new RecallResult(
                     removal.isDryRun() ? 0 : counts.queued() + counts.delayed(),
                     counts.sent(),
+                    List.copyOf(sentTo),
+                    !omitsClients && (request.scope() != RecallScope.SWEPT || counts.sent() == 0),
                     counts.newer(),
                     counts.delayedKept(),
                     counts.skipped(),

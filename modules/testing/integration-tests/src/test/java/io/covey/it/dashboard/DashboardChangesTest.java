@@ -209,13 +209,20 @@ class DashboardChangesTest extends DashboardFixture {
                     "/api/v1/publish",
                     "{\"topic\": \"rollout/firmware\", \"payload\": \"1\", \"qos\": 1, \"retain\": true}");
             browser.go("recall");
+            Wire stalled = probe.accepted(probe.connect("stalled").persistent()).subscribe("rollout/firmware", 1);
+            stalled.next(Packet.PUBLISH); // the retained message, which it does not acknowledge
             browser.find("input[name=filter]").sendKeys("rollout/firmware");
+            browser.find("input[name=withSent]").click();
             browser.named("Preview").click();
             browser.awaitText("This recalls 2 messages");
             browser.awaitText("1 retained message is not recalled");
             submit();
-            browser.awaitText("Already sent and not yet acknowledged: 0");
+            browser.awaitText("Already sent and not yet acknowledged: 1");
+            assertThat(browser.find("textarea[name=sentTo]").getDomProperty("value"))
+                    .isEqualTo(probe.id("stalled"));
             closeAfter("Recalled 2 messages");
+            assertThat(get("clients/" + probe.id("stalled") + "/queue").encode())
+                    .doesNotContain("rollout/firmware");
             assertThat(get("clients/" + probe.id("charger") + "/queue").encode())
                     .contains("rollout/tariff")
                     .doesNotContain("rollout/firmware");

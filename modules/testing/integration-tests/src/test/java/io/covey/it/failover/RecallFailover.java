@@ -51,8 +51,10 @@ final class RecallFailover implements FailoverCheck {
 
         String token = new JsonObject(dryRun).getJsonObject("effect").getString("confirm");
         assertThat(CoveyCommand.run(0, "", ROLLOUT.recall(node, true, "--confirm", token)))
-                .contains("recalled " + (DEVICES - 1)
-                        + " messages, 0 delayed messages; already sent and not yet acknowledged: 1");
+                .contains(
+                        "recalled " + (DEVICES - 1)
+                                + " messages, 0 delayed messages; already sent and not yet acknowledged: 1",
+                        "\n  charger-1\n");
     }
 
     @Override

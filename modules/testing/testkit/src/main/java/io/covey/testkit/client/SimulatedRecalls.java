@@ -4,6 +4,8 @@ import io.covey.broker.Node;
 import io.covey.broker.recall.RecallPort;
 import io.covey.broker.recall.RecallProgress;
 import io.covey.bucket.command.SessionSelection;
+import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.recall.RecallScope;
 import io.covey.bucket.model.recall.RecallSelector;
 import io.covey.testkit.client.SimulatedBroadcasts.Notice;
 import io.covey.testkit.time.EventQueue;
@@ -58,9 +60,11 @@ final class SimulatedRecalls {
         if (notice.acknowledged && !notice.recalled) {
             notice.recalled = true;
             RecallSelector selector = new RecallSelector(idOf(notice), "", "", Long.MAX_VALUE);
+            RecallScope scope = notice.number % 2 == 0 ? RecallScope.UNSENT : RecallScope.WITH_SENT;
+            boolean hasRules = node.state().members().formatVersion() >= FormatVersion.RECALL_RULES;
             step(
                     node,
-                    new RecallPort.Request(selector, SessionSelection.ALL, false),
+                    new RecallPort.Request(selector, SessionSelection.ALL, false, hasRules ? scope : RecallScope.SWEPT),
                     RecallProgress.start(notice.number),
                     notice,
                     0);

@@ -80,7 +80,7 @@ final class BackupRestore {
             backup.add(grid.restore(snapshot));
         }
         for (int p = 0; p < backup.size(); p++) {
-            redistribution.discardFinishedRecords(p, backup.get(p));
+            redistribution.resume(p, backup.get(p));
         }
         return backup;
     }

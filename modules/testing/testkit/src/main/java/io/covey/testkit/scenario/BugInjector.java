@@ -414,7 +414,8 @@ public final class BugInjector {
                 opened.shares(),
                 opened.parkedBelow(),
                 opened.withheld(),
-                opened.cursors());
+                opened.cursors(),
+                opened.staleIdsFrom());
     }
 
     public void applied(Batch batch, BatchResult result) {

@@ -27,6 +27,8 @@ function summing(query) {
       STAYING.forEach((kind) => {
         response[kind] += previous[kind];
       });
+      response.sentTo = [...new Set([...previous.sentTo, ...response.sentTo])].sort();
+      response.sentToComplete &&= previous.sentToComplete;
     }
     previous = response;
     return response;
@@ -43,9 +45,16 @@ function retainedNotice({count, complete, filters}) {
     ${!complete && html`<${Notice} kind="warning" title=${t('recall.retainedIncomplete')} />`}`;
 }
 
-/** @param {Staying & {retained?: Retained}} response */
-function staying({sent, newer, delayedKept, skipped, retained}) {
-  return html`<p>${t('recall.sent', {n: sent})}</p>
+/** @type {(clients: string[], complete: boolean) => unknown} */
+function sentToList(clients, complete) {
+  return html`${clients.length > 0 && html`<${Field} label=${t('recall.sentTo', {n: clients.length})}>
+      <textarea name="sentTo" readonly rows=${Math.min(clients.length, 8)} spellcheck=${false} value=${clients.join('\n')} /><//>`}
+    ${!complete && html`<${Notice} kind="warning" title=${t('recall.sentToIncomplete')} />`}`;
+}
+
+/** @param {Staying & {sentTo: string[], sentToComplete: boolean, retained?: Retained}} response */
+function staying({sent, sentTo, sentToComplete, newer, delayedKept, skipped, retained}) {
+  return html`<p>${t('recall.sent', {n: sent})}</p>${sentToList(sentTo, sentToComplete)}
     ${newer > 0 && html`<${Notice} kind="warning" title=${t('recall.newer', {n: newer})} />`}
     ${delayedKept > 0 && html`<${Notice} kind="warning" title=${t('recall.delayedKept', {n: delayedKept})} />`}
     ${skipped > 0 && html`<${Notice} kind="warning" title=${t('recall.skipped', {n: skipped})} />`}
@@ -70,8 +79,10 @@ export function Recall({parameters, mayChange}) {
       ${field('id', t('recall.id'), 'rollout-7')}${field('filter', t('common.topicFilter'), 'firmware/#')}
       ${field('clientId', t('recall.client'))}${field('match', t('recall.match'), 'charger-*')}
       ${hasTenants && field('tenant', t('recall.tenant'))}
+      <label class="check"><input type="checkbox" name="withSent" checked=${Boolean(fields.withSent)}
+        onChange=${() => setFields({...fields, withSent: fields.withSent ? '' : 'true'})} />${t('recall.withSent')}</label>
       <div class="actions"><button class="main" disabled=${!fields.id && !fields.filter}>${t('recall.preview')}</button></div>
     </form>` : html`<p>${t('recall.denied')}</p>`}<//>
     ${opened && html`<${RemovalDialog} sliced title=${t('recall.title')} targets=${[opened]} newMessages="withNewMessages"
-      headings=${HEADINGS} remark=${staying} close=${() => open(null)} />`}`;
+      headings=${HEADINGS} remark=${staying} close=${() => open(null)}>${fields.withSent && html`<p>${t('recall.stopsRedelivery')}</p>`}<//>`}`;
 }
