@@ -57,6 +57,7 @@ class ReleasedManualTest {
         Authority files = new Authority(directory);
         files.sign("node", "/CN=localhost", "DNS:localhost");
         Files.writeString(directory.resolve("empty"), "");
+        Files.writeString(directory.resolve("secret"), "0123456789abcdef".repeat(4));
         Map<String, String> errors = new TreeMap<>();
 
         Map<String, String> examples = examples();
@@ -110,6 +111,7 @@ class ReleasedManualTest {
                         case "key-file" -> key;
                         case "ca-file", "client-ca-file" -> "ca.crt";
                         case "socket-file" -> "mqtt.sock";
+                        case "secret-file", "authorization-file" -> "secret";
                         default -> "empty";
                     };
                     return Matcher.quoteReplacement(found.group(1) + ": " + files.file(name));
