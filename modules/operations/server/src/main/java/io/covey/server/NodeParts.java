@@ -133,11 +133,7 @@ final class NodeParts {
                 .state()
                 .usePasswords(passwords, settings.configuration().get(AuthKeys.REHASH_PASSWORDS), this::countRehashes);
         this.retention = new RetentionGuard(
-                managementVertx,
-                running,
-                settings,
-                administration.state(),
-                () -> NodeStorage.usage(backend.spill()).bytes());
+                managementVertx, running, settings, administration.state(), () -> NodeStorage.usage(backend.spill()));
         administration
                 .state()
                 .shareSettings(new SharedSettings(settings.nodeName(), running, sinks, groups, retention::isChecked));

@@ -7,6 +7,7 @@ import io.covey.bucket.model.GroupDeclaration;
 import io.covey.config.Configuration;
 import io.covey.management.query.Rankings;
 import io.covey.management.query.RunningBroker;
+import io.covey.observability.SpillUsage;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.Map;
@@ -39,8 +40,8 @@ public final class RetentionCheck {
         /** Returns whether a full disk evicts queued messages. */
         boolean evicts(Configuration configuration);
 
-        /** Returns the size of the queued messages on this node's disk. */
-        long diskBytes();
+        /** Returns the size of the queued messages on this node's disk, and their effective limit. */
+        SpillUsage disk();
 
         /** Returns whether what is queued for a sink or a bridge was meant for a target with another digest. */
         boolean hadOtherTarget(String section, String target);

@@ -4,6 +4,7 @@ import io.covey.broker.Node;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.config.Configuration;
 import io.covey.config.StorageKeys;
+import io.covey.observability.SpillUsage;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.Objects;
@@ -55,7 +56,10 @@ record SettingsChange(
 
     private boolean fillsLowerDiskLimit(int percent) {
         long limit = after.get(StorageKeys.MAX_SIZE);
-        return isLower(before.get(StorageKeys.MAX_SIZE), limit) && environment.diskBytes() > limit / 100 * percent;
+        SpillUsage disk = environment.disk();
+        return changes(StorageKeys.MAX_SIZE.name())
+                && isLower(disk.bytesMax(), limit)
+                && disk.bytes() > limit / 100 * percent;
     }
 
     /** Compares two limits for which 0 means none. */

@@ -16,6 +16,7 @@ import io.covey.management.query.RunningBroker;
 import io.covey.management.retention.RetentionCheck;
 import io.covey.management.retention.RetentionKeys;
 import io.covey.management.retention.StoredFindings;
+import io.covey.observability.SpillUsage;
 import io.covey.server.settings.GroupReader;
 import io.covey.server.settings.LimitReader;
 import io.covey.server.settings.ServerSettings;
@@ -26,7 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +45,7 @@ public final class RetentionGuard implements RetentionCheck.Environment {
 
     private final ServerSettings started;
     private final Administration state;
-    private final LongSupplier diskBytes;
+    private final Supplier<SpillUsage> disk;
     private final RetentionCheck check;
 
     /** Null for an embedded broker, which has no overrides. */
@@ -54,10 +55,14 @@ public final class RetentionGuard implements RetentionCheck.Environment {
     private int attempts;
 
     public RetentionGuard(
-            Vertx vertx, RunningBroker broker, ServerSettings started, Administration state, LongSupplier diskBytes) {
+            Vertx vertx,
+            RunningBroker broker,
+            ServerSettings started,
+            Administration state,
+            Supplier<SpillUsage> disk) {
         this.started = started;
         this.state = state;
-        this.diskBytes = diskBytes;
+        this.disk = disk;
         this.check = new RetentionCheck(vertx, broker, this);
     }
 
@@ -202,8 +207,8 @@ public final class RetentionGuard implements RetentionCheck.Environment {
     }
 
     @Override
-    public long diskBytes() {
-        return diskBytes.getAsLong();
+    public SpillUsage disk() {
+        return disk.get();
     }
 
     @Override
