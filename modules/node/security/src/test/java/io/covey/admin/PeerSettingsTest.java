@@ -20,6 +20,7 @@ class PeerSettingsTest {
         private final long incarnation;
         private JsonObject own;
         private List<JsonObject> peers = List.of();
+        private boolean checked = true;
 
         TestNode(String name, long incarnation, JsonObject own) {
             this.name = name;
@@ -36,6 +37,11 @@ class PeerSettingsTest {
         @Override
         public JsonObject settings() {
             return own;
+        }
+
+        @Override
+        public boolean isChecked() {
+            return checked;
         }
 
         @Override
@@ -59,6 +65,20 @@ class PeerSettingsTest {
         TestNode without = new TestNode("b", 2, new JsonObject());
         assertThat(without.sync()).containsExactly(sink());
         return without;
+    }
+
+    @Test
+    void aRestartedNodeKeepsItsRecordUntilItHasCheckedItsFile() {
+        TestNode other = startBesideANodeWithASink();
+        members.remove(1L);
+        TestNode restarted = new TestNode("a", 3, new JsonObject());
+        restarted.checked = false;
+        restarted.sync();
+        assertThat(other.sync()).containsExactly(sink());
+
+        restarted.checked = true;
+        restarted.sync();
+        assertThat(other.sync()).isEmpty();
     }
 
     @Test
