@@ -25,7 +25,7 @@ public record ClientBytes(Mqtt mqtt) {
         return publish(1 | qos << 1, text(topic), id, Bytes.utf8(payload), properties);
     }
 
-    byte[] duplicate(String topic, String payload, int qos, int id, byte[]... properties) {
+    public byte[] duplicate(String topic, String payload, int qos, int id, byte[]... properties) {
         return publish(8 | qos << 1, text(topic), id, Bytes.utf8(payload), properties);
     }
 

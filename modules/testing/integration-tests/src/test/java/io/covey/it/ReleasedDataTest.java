@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,6 +31,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @BesideOthers
 public class ReleasedDataTest {
     private final FixtureNodes nodes = new FixtureNodes();
+
+    private boolean isRestored;
 
     static List<Release> withOneNode() throws IOException {
         return Release.sampleWith("one-node.tar.xz");
@@ -70,6 +73,7 @@ public class ReleasedDataTest {
     void ofABackupFile(Release release) throws Exception {
         Path file = release.unpackBackup(NodeProcess.newData("backup"));
         Path data = file.resolveSibling("data");
+        isRestored = true;
         assertThat(covey("restore", "--from=" + file, "--data=" + data, "--node=n0"))
                 .contains("in 31 of 31 partitions");
         nodes.start(data);
@@ -117,6 +121,7 @@ public class ReleasedDataTest {
         nodes.kill();
 
         String first = data.resolve("data0").toString();
+        isRestored = true;
         assertThat(covey("restore", "--from", file, "--data", first, "--node", "n0", "--cluster", "probe"))
                 .containsPattern("restored [1-9]\\d* sessions, [1-9]\\d* queued messages");
         nodes.startCluster(data);
@@ -131,6 +136,7 @@ public class ReleasedDataTest {
         Path file = new Release("dev-bb93239").unpackBackup(data);
 
         String first = data.resolve("data0").toString();
+        isRestored = true;
         assertThat(covey(
                         "restore",
                         "--from",
@@ -175,7 +181,16 @@ public class ReleasedDataTest {
                 new InetSocketAddress("127.0.0.1", nodes.get(at).mqttPort());
         Wire wire = new Wire(address, mqtt, clientId, false).send(connect.bytes());
         assertThat(wire.next(Packet.CONNACK).sessionPresent()).as(clientId).isTrue();
-        return wire;
+        return isRestored ? wire.freeingUnknownIds(heldBy(clientId)) : wire;
+    }
+
+    private static List<Integer> heldBy(String clientId) throws IOException {
+        return Release.clients("session")
+                .filter(session -> session[1].equals(clientId))
+                .flatMap(session -> Stream.of(session[3].split(" ")))
+                .filter(id -> !id.isEmpty())
+                .map(Integer::valueOf)
+                .toList();
     }
 
     /** A client had PUBREC for its message and has not sent PUBREL: it sends the message again, and nobody gets it twice. */

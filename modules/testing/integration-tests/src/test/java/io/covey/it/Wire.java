@@ -11,10 +11,13 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +37,9 @@ public final class Wire implements Closeable {
     private final boolean reasonsAreOptional;
     private long maximumPacketBytes = Long.MAX_VALUE;
     private int lastId;
+
+    /** The Packet Identifiers that await PUBREL, or null unless {@link #freeingUnknownIds} was called. */
+    private @Nullable Set<Integer> unreleased;
 
     /** The server said nothing in time, or the connection ended in the middle of a packet. */
     static final class BrokenOff extends AssertionError {
@@ -98,6 +104,17 @@ public final class Wire implements Closeable {
         return this;
     }
 
+    /**
+     * Responds to each PUBREL that does not belong to a received message, as the client of a restored or imported session
+     * must, and hides it from the test.
+     *
+     * @param held the Packet Identifiers that await PUBREL from earlier connections
+     */
+    public Wire freeingUnknownIds(Collection<Integer> held) {
+        unreleased = new HashSet<>(held);
+        return this;
+    }
+
     public int nextId() {
         return ++lastId;
     }
@@ -142,6 +159,21 @@ public final class Wire implements Closeable {
     }
 
     private @Nullable Packet read() throws IOException {
+        Packet packet = readPacket();
+        while (unreleased != null
+                && packet != null
+                && packet.type() == Packet.PUBREL
+                && !unreleased.remove(packet.id())) {
+            send(make.acknowledge(Packet.PUBCOMP, packet.id()));
+            packet = readPacket();
+        }
+        if (unreleased != null && packet != null && packet.type() == Packet.PUBLISH && packet.qos() == 2) {
+            unreleased.add(packet.id());
+        }
+        return packet;
+    }
+
+    private @Nullable Packet readPacket() throws IOException {
         byte[] header = new byte[5];
         int first = readByte(true);
         if (first < 0) {

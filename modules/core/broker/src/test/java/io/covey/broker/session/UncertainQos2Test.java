@@ -145,7 +145,9 @@ class UncertainQos2Test {
         publish(1, "same", false);
         if (rebound) {
             cluster.nodes
-                    .get(1L)
+                    .values()
+                    .iterator()
+                    .next()
                     .node
                     .command("meter", new Command.BindSession("meter", Command.OpenSession.ANONYMOUS), _ -> {});
             cluster.time.pass(20);

@@ -13,6 +13,7 @@ import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.rewind.HistoryShare;
 import io.covey.bucket.rewind.HistoryStatus;
+import io.covey.bucket.share.LimitShares;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;

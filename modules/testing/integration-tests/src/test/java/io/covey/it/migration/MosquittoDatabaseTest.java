@@ -56,7 +56,8 @@ class MosquittoDatabaseTest {
     }
 
     private Wire resume(Mqtt mqtt, String clientId) throws IOException {
-        return MosquittoFiles.connect(node.mqttPort(), mqtt, clientId, true);
+        List<Integer> held = clientId.endsWith("-busy") ? List.of(1) : List.of();
+        return MosquittoFiles.connect(node.mqttPort(), mqtt, clientId, true).freeingUnknownIds(held);
     }
 
     @Test
@@ -125,7 +126,7 @@ class MosquittoDatabaseTest {
                 busy.accept(message);
             }
             // The publisher has missed Mosquitto's PUBREC, and retries.
-            busy.send(busy.make.publish(prefix + "/sleeper/c", "unreleased", 2, 9))
+            busy.send(busy.make.duplicate(prefix + "/sleeper/c", "unreleased", 2, 9))
                     .next(Packet.PUBREC, 9);
             busy.send(busy.make.acknowledge(Packet.PUBREL, 9)).next(Packet.PUBCOMP, 9);
             busy.send(busy.make.publish(prefix + "/sleeper/d", "new", 2, 9)).next(Packet.PUBREC, 9);

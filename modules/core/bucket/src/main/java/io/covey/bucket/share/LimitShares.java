@@ -1,4 +1,4 @@
-package io.covey.bucket.group;
+package io.covey.bucket.share;
 
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.GroupSize;
@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /** Divides the limits of a spread group among its queues. */
-final class LimitShares {
+public final class LimitShares {
     /** Below this fraction of a limit, the queues are not notified of each other's sizes. */
     private static final int NEGLIGIBLE_DIVISOR = 1_024;
 
@@ -16,7 +16,7 @@ final class LimitShares {
     private final ToLongFunction<GroupSize> otherMessages;
     private final ToLongFunction<GroupSize> otherBytes;
 
-    LimitShares(List<GroupSize> queues, BucketLimits limits, long nowMillis) {
+    public LimitShares(List<GroupSize> queues, BucketLimits limits, long nowMillis) {
         this.queues = queues;
         this.nowMillis = nowMillis;
         this.otherMessages = divide(GroupSize::messages, limits.queueMessagesMax(), limits.queueOverflow());
@@ -24,7 +24,7 @@ final class LimitShares {
     }
 
     /** Returns how much of the limits a queue of this size must leave to the others. */
-    GroupSize othersOf(GroupSize own) {
+    public GroupSize othersOf(GroupSize own) {
         return new GroupSize(otherMessages.applyAsLong(own), otherBytes.applyAsLong(own), 0, -1);
     }
 
