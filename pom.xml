@@ -50,10 +50,11 @@
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <vertx.version>5.2.4</vertx.version>
+    <vertx.version>5.2.5</vertx.version>
     <netty.version>4.2.22.Final</netty.version>
-    <jackson.version>2.23.1</jackson.version>
-    <jsonschema.version>4.38.0</jsonschema.version>
+    <jackson.version>3.3.1</jackson.version>
+    <jackson2.version>2.23.1</jackson2.version>
+    <jsonschema.version>5.0.0</jsonschema.version>
     <hazelcast.version>5.7.0</hazelcast.version>
     <micrometer.version>1.18.1</micrometer.version>
     <prometheus-metrics.version>1.10.0</prometheus-metrics.version>
@@ -80,7 +81,7 @@
     <kafka.version>4.4.0</kafka.version>
     <h2.version>2.6.260</h2.version>
     <antlr.version>4.13.2</antlr.version>
-    <json-schema-validator.version>2.0.8</json-schema-validator.version>
+    <json-schema-validator.version>3.0.9</json-schema-validator.version>
     <re2j.version>1.9</re2j.version>
     <protobuf.version>4.37.1</protobuf.version>
     <tahu.version>1.0.21</tahu.version>
@@ -94,7 +95,7 @@
     <paho.version>1.2.5</paho.version>
     <hivemq-client.version>1.4.2</hivemq-client.version>
     <helm-java.version>0.0.21</helm-java.version>
-    <kubernetes-client.version>27.0.1</kubernetes-client.version>
+    <kubernetes-client.version>28.0.0</kubernetes-client.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <jmh.version>1.37</jmh.version>
     <rocksdb.version>11.14.0</rocksdb.version>
@@ -126,9 +127,17 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
+        <groupId>tools.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <!-- Only for Kafka and for libraries of the tests. -->
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson2.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -151,10 +160,22 @@
         <artifactId>vertx-core</artifactId>
         <version>${vertx.version}</version>
         <exclusions>
-          <!-- Vert.x would bring Jackson 3 beside Jackson 2, which it prefers. -->
+          <!-- Vert.x would bring Jackson 2 beside Jackson 3. -->
           <exclusion>
-            <groupId>tools.jackson.core</groupId>
-            <artifactId>*</artifactId>
+            <groupId>com.fasterxml.jackson.core</groupId>
+            <artifactId>jackson-core</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-web</artifactId>
+        <version>${vertx.version}</version>
+        <exclusions>
+          <!-- Covey does not bridge the event bus to browsers. -->
+          <exclusion>
+            <groupId>io.vertx</groupId>
+            <artifactId>vertx-eventbus-bridge-common</artifactId>
           </exclusion>
         </exclusions>
       </dependency>
@@ -380,7 +401,6 @@
         <version>${protobuf.version}</version>
       </dependency>
       <dependency>
-        <!-- The parent POM of 1.0.21 could not be resolved. -->
         <groupId>org.eclipse.tahu</groupId>
         <artifactId>tahu-core</artifactId>
         <version>${tahu.version}</version>
@@ -392,13 +412,12 @@
         </exclusions>
       </dependency>
       <dependency>
-        <!-- The 3.x releases need Jackson 3. -->
         <groupId>com.networknt</groupId>
         <artifactId>json-schema-validator</artifactId>
         <version>${json-schema-validator.version}</version>
         <exclusions>
           <exclusion>
-            <groupId>com.fasterxml.jackson.dataformat</groupId>
+            <groupId>tools.jackson.dataformat</groupId>
             <artifactId>jackson-dataformat-yaml</artifactId>
           </exclusion>
         </exclusions>

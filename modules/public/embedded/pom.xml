@@ -40,6 +40,10 @@
           <groupId>org.apache.kafka</groupId>
           <artifactId>kafka-clients</artifactId>
         </exclusion>
+        <exclusion>
+          <groupId>com.fasterxml.jackson.core</groupId>
+          <artifactId>jackson-databind</artifactId>
+        </exclusion>
       </exclusions>
     </dependency>
     <dependency>
@@ -154,7 +158,6 @@
                   <exclude>io.vertx:vertx-web-common</exclude>
                   <exclude>io.vertx:vertx-auth-common</exclude>
                   <exclude>io.vertx:vertx-bridge-common</exclude>
-                  <exclude>io.vertx:vertx-eventbus-bridge-common</exclude>
                   <exclude>org.webjars.npm:*</exclude>
                   <exclude>org.commonmark:*</exclude>
                   <exclude>com.nimbusds:oauth2-oidc-sdk</exclude>
@@ -164,7 +167,7 @@
                   <exclude>org.ow2.asm:*</exclude>
                   <exclude>com.github.stephenc.jcip:*</exclude>
                   <exclude>io.covey:covey-api</exclude>
-                  <exclude>com.fasterxml.jackson.dataformat:jackson-dataformat-csv</exclude>
+                  <exclude>tools.jackson.dataformat:jackson-dataformat-csv</exclude>
                   <exclude>com.fasterxml:classmate</exclude>
                   <exclude>com.github.victools:*</exclude>
                   <!-- A test with users in a database has its driver. -->
@@ -181,7 +184,7 @@
                   <excludes>
                     <exclude>module-info.class</exclude>
                     <!-- Variants of classes for newer versions of Java, which the relocation leaves under their old names. -->
-                    <exclude>META-INF/versions/**</exclude>
+                    <exclude>%regex[META-INF/versions/(?!21/io/vertx/core/json/jackson/v3/).*]</exclude>
                     <exclude>META-INF/*.SF</exclude>
                     <exclude>META-INF/*.DSA</exclude>
                     <exclude>META-INF/*.RSA</exclude>
@@ -207,6 +210,11 @@
                   <shadedPattern>io.covey.lib.netty</shadedPattern>
                 </relocation>
                 <relocation>
+                  <!-- Vert.x has its codec for Jackson 3 only among the classes for Java 21. -->
+                  <pattern>META-INF/versions/21/io/vertx</pattern>
+                  <shadedPattern>io/covey/lib/vertx</shadedPattern>
+                </relocation>
+                <relocation>
                   <pattern>io.vertx</pattern>
                   <shadedPattern>io.covey.lib.vertx</shadedPattern>
                 </relocation>
@@ -220,6 +228,10 @@
                 </relocation>
                 <relocation>
                   <pattern>com.fasterxml.jackson</pattern>
+                  <shadedPattern>io.covey.lib.fasterxml</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>tools.jackson</pattern>
                   <shadedPattern>io.covey.lib.jackson</shadedPattern>
                 </relocation>
                 <relocation>

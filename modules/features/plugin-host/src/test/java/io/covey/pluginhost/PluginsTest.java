@@ -35,7 +35,7 @@ class PluginsTest extends PluginFixture {
             ClassLoader own = getClass().getClassLoader();
             boolean configuring = Thread.currentThread().getContextClassLoader() == own;
             context.registerFunction("probe", 0, 0, arguments -> java.util.List.of(
-                    com.fasterxml.jackson.core.JsonFactory.origin(),
+                    tools.jackson.core.json.JsonFactory.origin(),
                     configuring && Thread.currentThread().getContextClassLoader() == own,
                     own.getResource("org/slf4j/Logger.class") == null,
                     java.util.random.RandomGenerator.getDefault().nextInt(1)));
@@ -80,7 +80,7 @@ class PluginsTest extends PluginFixture {
                 write("Isolated.java", "package io.covey.plugin.sample;" + ISOLATED),
                 write(
                         "JsonFactory.java",
-                        "package com.fasterxml.jackson.core;"
+                        "package tools.jackson.core.json;"
                                 + " public class JsonFactory { public static String origin() { return \"own\"; } }"));
         write("classes/" + SERVICES, "io.covey.plugin.sample.Isolated");
         try (var bundled = Plugin.class.getResourceAsStream("Plugin.class")) {

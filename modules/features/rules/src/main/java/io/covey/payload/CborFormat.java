@@ -1,12 +1,5 @@
 package io.covey.payload;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
-import com.fasterxml.jackson.dataformat.cbor.CBORParser;
-import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -15,6 +8,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.TokenStreamFactory;
+import tools.jackson.core.util.JsonRecyclerPools;
+import tools.jackson.dataformat.cbor.CBORFactory;
+import tools.jackson.dataformat.cbor.CBORReadFeature;
 
 /**
  * One CBOR data item (RFC 8949). Tags other than those of numbers are ignored, an integer key becomes its
@@ -26,9 +27,9 @@ public final class CborFormat implements PayloadFormat {
 
     /** Without a shared table of field names, which publishers could fill. */
     private static final CBORFactory FACTORY = CBORFactory.builder()
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-            .enable(CBORParser.Feature.DECODE_USING_STANDARD_NEGATIVE_BIGINT_ENCODING)
-            .enable(CBORParser.Feature.READ_SIMPLE_VALUE_AS_EMBEDDED_OBJECT)
+            .disable(TokenStreamFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
+            .recyclerPool(JsonRecyclerPools.threadLocalPool())
+            .disable(CBORReadFeature.READ_UNDEFINED_AS_EMBEDDED_OBJECT)
             .build();
 
     private static final int UNSIGNED = 0;
@@ -44,18 +45,18 @@ public final class CborFormat implements PayloadFormat {
     @Override
     public @Nullable Object decode(byte[] payload, DecodeBudget budget) {
         chargeItems(payload, budget);
-        try (JsonParser parser = FACTORY.createParser(payload)) {
+        try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), payload)) {
             Object value = value(parser, parser.nextToken(), payload, budget, 1);
             if (parser.nextToken() != null) {
                 throw invalid("it continues after the first item");
             }
             return value;
-        } catch (IOException
+        } catch (JacksonException
                 | IllegalArgumentException
                 | IllegalStateException
                 | ArithmeticException
                 | IndexOutOfBoundsException e) {
-            throw invalid(e instanceof JsonProcessingException known ? known.getOriginalMessage() : e.toString());
+            throw invalid(e instanceof JacksonException known ? known.getOriginalMessage() : e.toString());
         }
     }
 
@@ -97,8 +98,7 @@ public final class CborFormat implements PayloadFormat {
     }
 
     private static @Nullable Object value(
-            JsonParser parser, @Nullable JsonToken token, byte[] payload, DecodeBudget budget, int depth)
-            throws IOException {
+            JsonParser parser, @Nullable JsonToken token, byte[] payload, DecodeBudget budget, int depth) {
         if (token == null) {
             throw invalid("it is empty");
         }
@@ -106,7 +106,7 @@ public final class CborFormat implements PayloadFormat {
         return switch (token) {
             case START_OBJECT -> map(parser, payload, budget, depth);
             case START_ARRAY -> array(parser, payload, budget, depth);
-            case VALUE_STRING -> charged(parser.getText(), budget);
+            case VALUE_STRING -> charged(parser.getString(), budget);
             case VALUE_NUMBER_INT -> integer(parser, payload, offsetOf(parser));
             case VALUE_NUMBER_FLOAT -> number(parser.getNumberValue());
             case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
@@ -141,7 +141,7 @@ public final class CborFormat implements PayloadFormat {
     }
 
     /** Corrects the negative bignum without digits, which is -1 and not the parser's 0. */
-    private static Object integer(JsonParser parser, byte[] payload, int offset) throws IOException {
+    private static Object integer(JsonParser parser, byte[] payload, int offset) {
         Number number = parser.getNumberValue();
         return number.equals(BigInteger.ZERO) && hasTag(payload, offset, NEGATIVE_BIGNUM) ? -1L : number(number);
     }
@@ -156,10 +156,10 @@ public final class CborFormat implements PayloadFormat {
                 : number instanceof Double real ? Scalars.ofDouble(real) : number;
     }
 
-    private static Object map(JsonParser parser, byte[] payload, DecodeBudget budget, int depth) throws IOException {
+    private static Object map(JsonParser parser, byte[] payload, DecodeBudget budget, int depth) {
         budget.enter(depth);
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+        while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
             String name = charged(key(parser, payload), budget);
             if (fields.containsKey(name)) { // a subscriber might read the value that was not validated
                 throw invalid("a map has a duplicate key");
@@ -170,7 +170,7 @@ public final class CborFormat implements PayloadFormat {
     }
 
     /** Reads the current key again, because the parser truncates a large integer and takes bytes for text. */
-    private static String key(JsonParser parser, byte[] payload) throws IOException {
+    private static String key(JsonParser parser, byte[] payload) {
         int start = offsetOf(parser);
         Head head = Head.at(payload, start);
         while (head.type == TAG) {
@@ -180,14 +180,15 @@ public final class CborFormat implements PayloadFormat {
                 || (head.type != UNSIGNED && head.type != NEGATIVE && head.type != BYTE_STRING)) {
             return parser.currentName();
         }
-        try (JsonParser item = FACTORY.createParser(payload, start, payload.length - start)) {
+        try (JsonParser item =
+                FACTORY.createParser(ObjectReadContext.empty(), payload, start, payload.length - start)) {
             return item.nextToken() == JsonToken.VALUE_EMBEDDED_OBJECT
                     ? Base64.getEncoder().encodeToString(item.getBinaryValue())
                     : integer(item, payload, start).toString();
         }
     }
 
-    private static Object array(JsonParser parser, byte[] payload, DecodeBudget budget, int depth) throws IOException {
+    private static Object array(JsonParser parser, byte[] payload, DecodeBudget budget, int depth) {
         budget.enter(depth);
         List<@Nullable Object> items = new ArrayList<>();
         for (JsonToken token = parser.nextToken(); token != JsonToken.END_ARRAY; token = parser.nextToken()) {

@@ -1,7 +1,7 @@
 package io.covey.payload;
 
-import com.fasterxml.jackson.core.io.NumberOutput;
 import java.math.BigInteger;
+import tools.jackson.core.io.NumberOutput;
 
 /** Converts binary numbers to the values that {@link PayloadFormat#decode} returns. */
 final class Scalars {

@@ -3,8 +3,6 @@ package io.covey.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -27,6 +25,8 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Compares the Protobuf decoders with protobuf-java's parser and its JSON mapping. */
 @NullMarked
@@ -114,10 +114,10 @@ class ProtobufDifferentialTest {
                     .toList();
         }
         if (node.isFloatingPointNumber()) {
-            return isFloat ? (double) Float.parseFloat(node.asText()) : node.asDouble();
+            return isFloat ? (double) Float.parseFloat(node.asString()) : node.asDouble();
         }
-        if (node.isNumber() || (plain && node.asText().matches("-?\\d+"))) {
-            return new BigDecimal(node.asText());
+        if (node.isNumber() || (plain && node.asString().matches("-?\\d+"))) {
+            return new BigDecimal(node.asString());
         }
         return node.toString();
     }

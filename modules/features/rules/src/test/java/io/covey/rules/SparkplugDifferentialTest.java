@@ -3,8 +3,6 @@ package io.covey.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.covey.protocol.topic.SparkplugCompression;
 import io.covey.protocol.topic.SparkplugMetrics;
@@ -40,6 +38,8 @@ import org.eclipse.tahu.util.PayloadUtil;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Compares {@code spb_decode} with Eclipse Tahu. Tahu reads each data message with all its names and types, and Covey
@@ -224,7 +224,7 @@ class SparkplugDifferentialTest {
         return parent.path("metrics")
                 .valueStream()
                 .<Object>map(metric -> List.of(
-                        metric.path("name").asText(),
+                        metric.path("name").asString(),
                         metric.path("datatype").asInt(),
                         valueOf(metric, metric.path("datatype").asInt()),
                         metric.has("properties") ? propertiesOf(metric.get("properties")) : "null"))
@@ -235,7 +235,7 @@ class SparkplugDifferentialTest {
         Map<String, Object> properties = new TreeMap<>();
         for (int i = 0; i < set.path("keys").size(); i++) {
             properties.put(
-                    set.get("keys").get(i).asText(), valueOf(set.get("values").get(i)));
+                    set.get("keys").get(i).asString(), valueOf(set.get("values").get(i)));
         }
         return properties;
     }
@@ -246,7 +246,7 @@ class SparkplugDifferentialTest {
 
     private static Object valueOf(JsonNode holder, int type) {
         if (holder.path("is_null").asBoolean()) {
-            return holder.path("value").asText("null");
+            return holder.path("value").asString("null");
         }
         JsonNode template = holder.path("template_value");
         JsonNode table = holder.path("dataset_value");
@@ -282,8 +282,8 @@ class SparkplugDifferentialTest {
             return value.valueStream().map(each -> scalarsOf(each, type)).toList();
         }
         return value.isNumber() && (type == FLOAT || type == FLOAT_ARRAY)
-                ? Float.toString(Float.parseFloat(value.asText()))
-                : value.asText("null");
+                ? Float.toString(Float.parseFloat(value.asString()))
+                : value.asString("null");
     }
 
     /** Generates payloads. Those of one seed have the same names, aliases and types. */

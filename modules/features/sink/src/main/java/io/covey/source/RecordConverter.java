@@ -2,8 +2,6 @@ package io.covey.source;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import io.covey.broker.publish.SinkInput;
 import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
@@ -15,7 +13,6 @@ import io.covey.rules.Rule;
 import io.covey.rules.expression.RuleInput;
 import io.covey.rules.value.RuleException;
 import io.covey.source.log.SourceRecord;
-import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -25,6 +22,10 @@ import java.util.Objects;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** Applies the rule and the templates of a source to its records. Immutable. */
 final class RecordConverter {
@@ -161,10 +162,10 @@ final class RecordConverter {
             return value;
         }
         byte[] document = Arrays.copyOfRange(value, SCHEMA_PREFIX_BYTES, value.length);
-        try (JsonParser parser = JSON.createParser(document)) {
+        try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), document)) {
             parser.nextToken();
             return parser.skipChildren().nextToken() == null ? document : value;
-        } catch (IOException binary) {
+        } catch (JacksonException binary) {
             return value; // Avro has the same prefix
         }
     }

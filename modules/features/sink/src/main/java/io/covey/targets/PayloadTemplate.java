@@ -1,10 +1,10 @@
 package io.covey.targets;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.covey.rules.Template;
 import java.io.ByteArrayOutputStream;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.io.JsonStringEncoder;
 
 /**
  * The template of an MQTT payload, for republish sinks and sources. In a JSON object or array, values are escaped so

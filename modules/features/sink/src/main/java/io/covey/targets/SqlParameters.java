@@ -2,7 +2,6 @@ package io.covey.targets;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.covey.protocol.Utf8;
 import io.covey.rules.Template;
 import io.covey.rules.value.JsonText;
@@ -26,6 +25,7 @@ import java.util.Map;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.io.JsonStringEncoder;
 
 /** Converts values to the types of the statement's parameters. It lasts for one transaction, because tables change. */
 final class SqlParameters {
@@ -226,7 +226,7 @@ final class SqlParameters {
                 return textOf(new JsonText(text), type);
             }
             return isJsonType(type)
-                    ? '"' + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"'
+                    ? '"' + new String(JsonStringEncoder.getInstance().quoteAsCharArray(text)) + '"'
                     : text;
         }
         if (value instanceof JsonText json && json.isArray() && isArrayType(type)) {

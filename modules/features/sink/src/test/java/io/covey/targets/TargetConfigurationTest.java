@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.covey.config.ConfigurationException;
+import io.vertx.core.json.Json;
+import io.vertx.core.json.jackson.v3.DatabindCodec;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.security.oauthbearer.internals.secured.JwtResponseParser;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,6 +95,13 @@ class TargetConfigurationTest {
                     """)
     void kafka(String keys, String key, String message) {
         assertRejected("kafka", List.of("servers=localhost", "topic=plant"), keys, key, message);
+    }
+
+    @Test
+    void vertxUsesJackson3AlthoughKafkaNeedsJackson2() {
+        assertThat(new JwtResponseParser().parseJwt("{\"access_token\": \"a.b.c\"}"))
+                .isEqualTo("a.b.c");
+        assertThat(Json.CODEC).isInstanceOf(DatabindCodec.class);
     }
 
     @Test

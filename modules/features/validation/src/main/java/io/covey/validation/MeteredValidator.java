@@ -1,7 +1,5 @@
 package io.covey.validation;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.DecimalNode;
 import com.networknt.schema.ExecutionContext;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.keyword.KeywordValidator;
@@ -9,6 +7,8 @@ import com.networknt.schema.path.NodePath;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.DecimalNode;
 
 /**
  * Charges the {@link Evaluation} for one keyword of a schema before the library evaluates it, because the library has no
@@ -64,7 +64,7 @@ final class MeteredValidator implements KeywordValidator {
             case "pattern" -> Cost.PATTERN;
             case "patternProperties", "additionalProperties", "propertyNames" -> Cost.NAMES;
             case "enum", "const" -> Cost.WHOLE_VALUE;
-            case "uniqueItems" -> argument.asBoolean() ? Cost.UNIQUENESS : Cost.CONSTANT;
+            case "uniqueItems" -> argument.asBoolean(false) ? Cost.UNIQUENESS : Cost.CONSTANT;
             case "$dynamicRef", "$recursiveRef" -> Cost.SCOPES;
             default -> Cost.CHILDREN;
         };
@@ -99,9 +99,9 @@ final class MeteredValidator implements KeywordValidator {
             case CONSTANT -> 0;
             case NUMBER -> node.isNumber() ? weight(node) : 0;
             case DIVISION -> node.isNumber() ? STEPS_PER_DIVISION * (fixedSteps + weight(node)) / 4 : 0;
-            case LENGTH -> node.isTextual() ? weight(node) : 0;
+            case LENGTH -> node.isString() ? weight(node) : 0;
             case PATTERN ->
-                node.isTextual() ? patternSteps * (1 + node.textValue().length()) : 0;
+                node.isString() ? patternSteps * (1 + node.stringValue().length()) : 0;
             case NAMES -> stepsOfNames(node);
             case CHILDREN -> node.size();
             case WHOLE_VALUE -> 2 * weight(node);
@@ -131,7 +131,7 @@ final class MeteredValidator implements KeywordValidator {
 
     /** Returns the cost of hashing, comparing or printing a value. */
     private static long weight(JsonNode node) {
-        if (node.isContainerNode()) {
+        if (node.isContainer()) {
             long steps = 1;
             for (JsonNode child : node) {
                 steps += weight(child);
@@ -147,7 +147,7 @@ final class MeteredValidator implements KeywordValidator {
         if (node.isBigInteger()) {
             return node.bigIntegerValue().bitLength();
         }
-        return node.isTextual() ? 1 + node.textValue().length() / CHARACTERS_PER_STEP : 1;
+        return node.isString() ? 1 + node.stringValue().length() / CHARACTERS_PER_STEP : 1;
     }
 
     @Override

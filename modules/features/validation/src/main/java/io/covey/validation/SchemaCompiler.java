@@ -1,7 +1,5 @@
 package io.covey.validation;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaContext;
 import com.networknt.schema.SchemaException;
@@ -28,6 +26,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.StringNode;
 
 /** Compiles one JSON Schema with metered keywords and RE2/J. */
 final class SchemaCompiler {
@@ -144,7 +144,7 @@ final class SchemaCompiler {
                 return null;
             }
             long patternSteps = switch (getValue()) {
-                case "pattern" -> regex(argument.asText()).stepsPerCharacter();
+                case "pattern" -> regex(argument.asString("")).stepsPerCharacter();
                 case "patternProperties", "additionalProperties" ->
                     parent.getSchemaNode().path("patternProperties").properties().stream()
                             .mapToLong(field -> regex(field.getKey()).stepsPerCharacter())
@@ -158,12 +158,12 @@ final class SchemaCompiler {
 
         /** Escapes a name such as 0402 in a reference, which the library would read as the array index 402. */
         private JsonNode withNamesEscaped(JsonNode argument) {
-            int fragment = getValue().equals("$ref") ? argument.asText().indexOf("#/") : -1;
+            int fragment = getValue().equals("$ref") ? argument.asString("").indexOf("#/") : -1;
             return fragment < 0
                     ? argument
-                    : TextNode.valueOf(argument.asText().substring(0, fragment)
+                    : StringNode.valueOf(argument.asString().substring(0, fragment)
                             + NUMERIC_NAME
-                                    .matcher(argument.asText().substring(fragment))
+                                    .matcher(argument.asString().substring(fragment))
                                     .replaceAll("/%3"));
         }
     }

@@ -1,7 +1,5 @@
 package io.covey.validation;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.AbsoluteIri;
 import com.networknt.schema.InputFormat;
 import com.networknt.schema.SchemaException;
@@ -15,6 +13,7 @@ import com.networknt.schema.serialization.NodeReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -26,6 +25,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Gives the library the documents of one schema, each checked against its meta-schema. It never reads a URL or the class
@@ -70,7 +71,8 @@ final class SchemaDocuments extends SchemaLoader implements NodeReader {
     }
 
     private void register(AbsoluteIri address, JsonNode document, Path file) {
-        String id = document.path("$id").asText(document.path("id").asText("")).replaceFirst("#.*", "");
+        String id =
+                document.path("$id").asString(document.path("id").asString("")).replaceFirst("#.*", "");
         for (AbsoluteIri base : List.of(address, id.isEmpty() ? address : address.resolve(id))) {
             String prefix = base.toString().substring(0, base.toString().lastIndexOf('/') + 1);
             if (!prefix.isEmpty() && !prefix.endsWith("://")) {
@@ -106,7 +108,7 @@ final class SchemaDocuments extends SchemaLoader implements NodeReader {
 
     /** Checks a document against its meta-schema, and returns its dialect. Corrects the spelling of its $schema. */
     private static String check(JsonNode document, String defaultDialect) {
-        String declared = document.path("$schema").asText(defaultDialect);
+        String declared = document.path("$schema").asString(defaultDialect);
         String firstError = null;
         for (SpecificationVersion draft : drafts(declared)) {
             String id = draft.getDialectId();
@@ -144,7 +146,11 @@ final class SchemaDocuments extends SchemaLoader implements NodeReader {
     }
 
     @Override
-    public JsonNode readTree(InputStream json, InputFormat format) throws IOException {
-        return StrictJson.parse(json.readAllBytes(), new Evaluation());
+    public JsonNode readTree(InputStream json, InputFormat format) {
+        try {
+            return StrictJson.parse(json.readAllBytes(), new Evaluation());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

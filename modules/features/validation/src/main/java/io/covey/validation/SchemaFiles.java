@@ -1,6 +1,5 @@
 package io.covey.validation;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.covey.config.ConfigurationException;
 import io.covey.config.TextFile;
 import io.covey.config.UnusableFileException;
@@ -13,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /** Reads a schema file, and the files in its directory to which it refers. Used by one {@link WatchedFile}. */
 final class SchemaFiles implements WatchedFile.Parser<PayloadSchema> {

@@ -1,25 +1,26 @@
 package io.covey.validation;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.DecimalNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.covey.protocol.Utf8;
 import io.covey.validation.ValidationFailure.Reason;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.TokenStreamFactory;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.util.JsonRecyclerPools;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.DecimalNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Parses one JSON value as in RFC 8259, without duplicate keys, so that every subscriber reads what was validated. Equal
@@ -40,7 +41,8 @@ final class StrictJson {
 
     /** Without a shared table of field names, which publishers could fill. */
     private static final JsonFactory FACTORY = JsonFactory.builder()
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .disable(TokenStreamFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
+            .recyclerPool(JsonRecyclerPools.threadLocalPool())
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxNumberLength(Integer.MAX_VALUE)
                     .maxNameLength(Integer.MAX_VALUE)
@@ -67,7 +69,7 @@ final class StrictJson {
 
     /** Parses text, or throws a {@link ValidationFailure}. */
     static JsonNode parse(String text, Evaluation budget) {
-        try (JsonParser parser = FACTORY.createParser(text)) {
+        try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
             JsonToken first = parser.nextToken();
             if (first == null) {
                 throw invalid("it is empty", null);
@@ -77,19 +79,17 @@ final class StrictJson {
                 throw invalid("it continues after the first value", parser.currentTokenLocation());
             }
             return value;
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw invalid(PARSER_DETAIL.matcher(e.getOriginalMessage()).replaceFirst(""), e.getLocation());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 
-    private static ValidationFailure invalid(String problem, @Nullable JsonLocation at) {
+    private static ValidationFailure invalid(String problem, @Nullable TokenStreamLocation at) {
         String position = at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr();
         return new ValidationFailure(Reason.INVALID_JSON, "invalid JSON" + position + ": " + problem);
     }
 
-    private JsonNode value(JsonToken token, int depth) throws IOException {
+    private JsonNode value(JsonToken token, int depth) {
         budget.charge(STEPS_PER_VALUE);
         if (depth > DEPTH_MAX && token.isStructStart()) {
             throw new ValidationFailure(
@@ -98,7 +98,7 @@ final class StrictJson {
         return switch (token) {
             case START_OBJECT -> object(depth);
             case START_ARRAY -> array(depth);
-            case VALUE_STRING -> NODES.textNode(parser.getText());
+            case VALUE_STRING -> NODES.stringNode(parser.getString());
             case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> number(token);
             case VALUE_TRUE, VALUE_FALSE -> NODES.booleanNode(token == JsonToken.VALUE_TRUE);
             case VALUE_NULL -> NODES.nullNode();
@@ -106,9 +106,9 @@ final class StrictJson {
         };
     }
 
-    private JsonNode object(int depth) throws IOException {
+    private JsonNode object(int depth) {
         ObjectNode object = NODES.objectNode();
-        for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+        for (String name = parser.nextName(); name != null; name = parser.nextName()) {
             if (object.replace(name, value(parser.nextToken(), depth + 1)) != null) {
                 throw invalid("duplicate key '" + name + "'", parser.currentTokenLocation());
             }
@@ -116,7 +116,7 @@ final class StrictJson {
         return object;
     }
 
-    private JsonNode array(int depth) throws IOException {
+    private JsonNode array(int depth) {
         ArrayNode array = NODES.arrayNode();
         for (JsonToken token = parser.nextToken(); token != JsonToken.END_ARRAY; token = parser.nextToken()) {
             array.add(value(token, depth + 1));
@@ -124,8 +124,8 @@ final class StrictJson {
         return array;
     }
 
-    private JsonNode number(JsonToken token) throws IOException {
-        if (parser.getTextLength() > NUMBER_LENGTH_MAX) {
+    private JsonNode number(JsonToken token) {
+        if (parser.getStringLength() > NUMBER_LENGTH_MAX) {
             throw numberLimit();
         }
         if (token == JsonToken.VALUE_NUMBER_INT && parser.getNumberType() != JsonParser.NumberType.BIG_INTEGER) {
@@ -133,7 +133,7 @@ final class StrictJson {
         }
         BigDecimal number;
         try {
-            number = new BigDecimal(parser.getTextCharacters(), parser.getTextOffset(), parser.getTextLength());
+            number = new BigDecimal(parser.getStringCharacters(), parser.getStringOffset(), parser.getStringLength());
         } catch (NumberFormatException exponentOverflow) {
             throw numberLimit();
         }

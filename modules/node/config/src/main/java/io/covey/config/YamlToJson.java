@@ -1,7 +1,5 @@
 package io.covey.config;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.List;
 import java.util.Optional;
 import org.snakeyaml.engine.v2.api.LoadSettings;
@@ -24,6 +22,8 @@ import org.snakeyaml.engine.v2.resolver.ScalarResolver;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
 import org.snakeyaml.engine.v2.schema.FailsafeSchema;
 import org.snakeyaml.engine.v2.schema.Schema;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Converts YAML to JSON text. {@link YamlFile.Bounds} limits its size. */
 public final class YamlToJson {
@@ -89,7 +89,7 @@ public final class YamlToJson {
     /** Returns the JSON of a node that was composed with a schema of this class. Error messages start with {@code where}. */
     static String convert(Node node, String where) {
         try {
-            return new ObjectMapper().writeValueAsString(new JsonValues().constructSingleDocument(Optional.of(node)));
+            return JsonMapper.shared().writeValueAsString(new JsonValues().constructSingleDocument(Optional.of(node)));
         } catch (DuplicateKeyException duplicate) {
             throw new ConfigurationException(where + ": " + duplicate.getProblem()
                     + duplicate.getProblemMark().map(YamlToJson::position).orElse(""));
@@ -97,7 +97,7 @@ public final class YamlToJson {
             throw new ConfigurationException(where + " has a tag, a recursive alias or a key that is not a string"
                     + invalid.getProblemMark().map(YamlToJson::position).orElse("")
                     + "; quote values with special characters");
-        } catch (YamlEngineException | JsonProcessingException invalid) {
+        } catch (YamlEngineException | JacksonException invalid) {
             throw new ConfigurationException(
                     where + " has a value that does not match its tag, or is nested too deeply");
         }

@@ -1,20 +1,18 @@
 package io.covey.access;
 
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.text.ParseException;
 import java.util.Map;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Converts between maps and the JSON objects of tokens, databases and services. */
 public final class JsonObjects {
     /** Rejects duplicate names, with which the issuer and this node could read different values. */
     private static final JsonMapper JSON = JsonMapper.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build();
 
     private static final TypeReference<Map<String, Object>> OBJECT = new TypeReference<>() {};
@@ -29,8 +27,8 @@ public final class JsonObjects {
             if (fields != null) {
                 return fields;
             }
-        } catch (JsonProcessingException invalid) {
-            JsonLocation location = invalid.getLocation();
+        } catch (JacksonException invalid) {
+            TokenStreamLocation location = invalid.getLocation();
             offset = location == null ? 0 : (int) Math.max(0, location.getCharOffset());
         }
         throw new ParseException(
@@ -40,7 +38,7 @@ public final class JsonObjects {
     public static String encode(Map<String, ?> fields) {
         try {
             return JSON.writeValueAsString(fields);
-        } catch (JsonProcessingException invalid) {
+        } catch (JacksonException invalid) {
             throw new IllegalArgumentException("the fields are not JSON values", invalid);
         }
     }

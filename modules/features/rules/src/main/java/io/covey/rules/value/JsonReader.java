@@ -2,22 +2,23 @@ package io.covey.rules.value;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
 import io.covey.protocol.Utf8;
 import io.covey.rules.value.RuleException.Reason;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.TokenStreamFactory;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonReadFeature;
+import tools.jackson.core.util.JsonRecyclerPools;
 
 /**
  * Parses UTF-8 JSON into the values that {@link Values} describes. It also accepts the unambiguous deviations of device
@@ -36,8 +37,8 @@ public final class JsonReader {
 
     /** Without a shared table of field names: publishers could fill it, and each new name would copy it. */
     private static final JsonFactory FACTORY = JsonFactory.builder()
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-            .enable(StreamReadFeature.USE_FAST_DOUBLE_PARSER)
+            .disable(TokenStreamFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
+            .recyclerPool(JsonRecyclerPools.threadLocalPool())
             .enable(JsonReadFeature.ALLOW_TRAILING_DECIMAL_POINT_FOR_NUMBERS)
             .enable(JsonReadFeature.ALLOW_LEADING_DECIMAL_POINT_FOR_NUMBERS)
             .enable(JsonReadFeature.ALLOW_LEADING_PLUS_SIGN_FOR_NUMBERS)
@@ -74,16 +75,14 @@ public final class JsonReader {
                 && !Utf8.isWellFormed(Arrays.copyOfRange(json, offset, offset + length))) {
             throw invalid("it is not UTF-8");
         }
-        try (JsonParser parser = FACTORY.createParser(withoutFraming(text))) {
+        try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), withoutFraming(text))) {
             Object value = new JsonReader(parser, budget, binaries).value(parser.nextToken(), 0);
             if (parser.nextToken() != null) {
                 throw invalid("it continues after the first value");
             }
             return value;
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw invalid(summary(e.getOriginalMessage()));
-        } catch (IOException e) {
-            throw invalid(summary(String.valueOf(e.getMessage())));
         }
     }
 
@@ -112,7 +111,7 @@ public final class JsonReader {
         return new RuleException(Reason.INVALID_JSON, "invalid JSON: " + problem);
     }
 
-    private Object value(@Nullable JsonToken token, int depth) throws IOException {
+    private Object value(@Nullable JsonToken token, int depth) {
         if (token == null) {
             throw invalid("it is empty");
         }
@@ -130,50 +129,50 @@ public final class JsonReader {
         };
     }
 
-    private Object string() throws IOException {
+    private Object string() {
         int before = binariesRead;
         while (binariesRead < binaries.length && binaries[binariesRead] == strings) {
             binariesRead++;
         }
         strings++;
         return switch (binariesRead - before) {
-            case 0 -> parser.getText();
+            case 0 -> parser.getString();
             case 1 -> parser.getBinaryValue();
             default -> new Binary(parser.getBinaryValue());
         };
     }
 
-    private Object integer() throws IOException {
+    private Object integer() {
         if (parser.getNumberType() != JsonParser.NumberType.BIG_INTEGER) {
             return parser.getLongValue();
         }
-        budget.charge(parser.getTextLength());
+        budget.charge(parser.getStringLength());
         return parser.getBigIntegerValue();
     }
 
-    private Object fraction() throws IOException {
-        if (parser.getTextLength() > FAST_FLOAT_LENGTH) {
-            budget.charge(parser.getTextLength());
+    private Object fraction() {
+        if (parser.getStringLength() > FAST_FLOAT_LENGTH) {
+            budget.charge(parser.getStringLength());
         }
         double value = parser.getDoubleValue();
         if (!Double.isFinite(value)) {
             throw invalid("a number is out of range");
         }
-        return parser.getTextLength() <= Numbers.EXACT_LENGTH
+        return parser.getStringLength() <= Numbers.EXACT_LENGTH
                 ? (Object) value
-                : Numbers.decimal(parser.getText(), value, budget);
+                : Numbers.decimal(parser.getString(), value, budget);
     }
 
-    private Map<String, Object> object(int depth) throws IOException {
+    private Map<String, Object> object(int depth) {
         Budget.checkDepth(depth);
         Map<String, Object> fields = new LinkedHashMap<>();
-        for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+        for (String name = parser.nextName(); name != null; name = parser.nextName()) {
             fields.put(name, value(parser.nextToken(), depth));
         }
         return fields;
     }
 
-    private List<Object> array(int depth) throws IOException {
+    private List<Object> array(int depth) {
         Budget.checkDepth(depth);
         List<Object> items = new ArrayList<>();
         for (JsonToken token = parser.nextToken(); token != JsonToken.END_ARRAY; token = parser.nextToken()) {

@@ -1,10 +1,10 @@
 package io.covey.rules.value;
 
-import com.fasterxml.jackson.core.io.NumberInput;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
 import java.util.regex.Pattern;
+import tools.jackson.core.io.NumberInput;
 
 /** Parses, compares and rounds the four representations of numbers. */
 public final class Numbers {

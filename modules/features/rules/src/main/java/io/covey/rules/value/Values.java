@@ -2,12 +2,12 @@ package io.covey.rules.value;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.io.NumberOutput;
 import io.covey.protocol.Utf8;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.core.io.NumberOutput;
 
 /**
  * Checks and converts the values that rules compute with. A value is never null and never modified. It is one of:

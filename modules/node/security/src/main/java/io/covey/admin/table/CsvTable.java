@@ -1,21 +1,21 @@
 package io.covey.admin.table;
 
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.dataformat.csv.CsvFactory;
-import com.fasterxml.jackson.dataformat.csv.CsvParser;
-import com.fasterxml.jackson.dataformat.csv.CsvSchema;
 import io.covey.config.ConfigurationException;
 import io.covey.config.TextFile;
-import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.dataformat.csv.CsvMapper;
+import tools.jackson.dataformat.csv.CsvReadFeature;
+import tools.jackson.dataformat.csv.CsvSchema;
 
 /** Reads the header and the rows of an imported CSV file. */
 public final class CsvTable {
@@ -24,14 +24,14 @@ public final class CsvTable {
     /** How far the header is searched for, below titles and empty rows. */
     private static final int LINE_MAX = 50;
 
-    private static final CsvFactory CSV =
-            CsvFactory.builder().enable(CsvParser.Feature.TRIM_SPACES).build();
+    private static final CsvMapper CSV =
+            CsvMapper.builder().enable(CsvReadFeature.TRIM_SPACES).build();
     private static final Pattern NOT_A_LETTER = Pattern.compile("[^\\p{L}\\p{N}]");
 
     /** How spreadsheets keep the leading zeros of a cell. */
     private static final Pattern TEXT_FORMULA = Pattern.compile("^=\"(.*)\"$");
 
-    private final CsvParser parser;
+    private final JsonParser parser;
     private final Header header;
     private int number;
 
@@ -45,13 +45,9 @@ public final class CsvTable {
 
     /** Reads the text below a header. The caller closes it. */
     public CsvTable(Reader text, Header header) {
-        try {
-            parser = CSV.createParser(text);
-        } catch (IOException unreadable) {
-            throw new UncheckedIOException(unreadable);
-        }
         CsvSchema schema = CsvSchema.emptySchema().withColumnSeparator(header.separator);
-        parser.setSchema(header.equals(Header.NONE) ? schema.withoutQuoteChar() : schema);
+        parser = CSV.reader(header.equals(Header.NONE) ? schema.withoutQuoteChar() : schema)
+                .createParser(text);
         this.header = header;
         number = header.number + 1;
     }
@@ -99,7 +95,7 @@ public final class CsvTable {
             while (parser.nextToken() == JsonToken.START_ARRAY) {
                 List<String> cells = new ArrayList<>();
                 while (parser.nextToken() == JsonToken.VALUE_STRING) {
-                    cells.add(TEXT_FORMULA.matcher(parser.getText()).replaceFirst("$1"));
+                    cells.add(TEXT_FORMULA.matcher(parser.getString()).replaceFirst("$1"));
                 }
                 Row row = new Row(number, cells);
                 number += (int) (String.join(",", cells) + ",").lines().count();
@@ -111,7 +107,7 @@ public final class CsvTable {
                 }
             }
             return null;
-        } catch (IOException malformed) { // its message may quote a password
+        } catch (JacksonException malformed) { // its message may quote a password
             throw new ConfigurationException("line " + number
                     + ": a quoted cell is not closed, or has text or a no-break space after its quote");
         }

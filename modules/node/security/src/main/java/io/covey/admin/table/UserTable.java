@@ -1,6 +1,5 @@
 package io.covey.admin.table;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.covey.admin.table.CsvTable.Header;
 import io.covey.config.ConfigurationException;
 import io.covey.config.TextFile;
@@ -21,6 +20,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 
 /** Reads the rows of a CSV, JSON or YAML file with users. An error never quotes a cell, which may be a password. */
 public final class UserTable {
@@ -149,7 +149,7 @@ public final class UserTable {
             document = Json.decodeValue(text);
         } catch (DecodeException malformed) {
             throw new ConfigurationException("invalid JSON"
-                    + (malformed.getCause() instanceof JsonProcessingException cause && cause.getLocation() != null
+                    + (malformed.getCause() instanceof JacksonException cause && cause.getLocation() != null
                             ? " in line " + cause.getLocation().getLineNr()
                             : ""));
         }

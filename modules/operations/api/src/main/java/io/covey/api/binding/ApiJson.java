@@ -1,18 +1,9 @@
 package io.covey.api.binding;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
-import com.fasterxml.jackson.annotation.PropertyAccessor;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import com.fasterxml.jackson.core.util.ByteArrayBuilder;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.module.SimpleModule;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import io.vertx.core.json.jackson.VertxModule;
-import java.io.IOException;
+import io.vertx.core.json.jackson.v3.VertxModule;
 import java.lang.reflect.Type;
 import java.time.Instant;
 import java.util.List;
@@ -20,16 +11,26 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.util.ByteArrayBuilder;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
 
 /** Converts between records and JSON. Thread-safe. */
 public final class ApiJson {
-    private static final ObjectMapper MAPPER = new ObjectMapper()
-            .registerModule(new VertxModule())
-            .setVisibility(PropertyAccessor.IS_GETTER, Visibility.NONE) // a method such as isEmpty() is not a field
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    private static final JsonMapper MAPPER = JsonMapper.builder()
+            .addModule(new VertxModule())
+            // A method such as isEmpty() is not a field.
+            .changeDefaultVisibility(visible -> visible.withIsGetterVisibility(Visibility.NONE))
+            .disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
+            .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+            .build();
 
-    private static final ObjectMapper WITHOUT_PAYLOADS =
-            MAPPER.copy().registerModule(new SimpleModule().setSerializerModifier(new PayloadFilter()));
+    private static final JsonMapper WITHOUT_PAYLOADS = MAPPER.rebuild()
+            .addModule(new SimpleModule().setSerializerModifier(new PayloadFilter()))
+            .build();
 
     private ApiJson() {}
 
@@ -40,11 +41,7 @@ public final class ApiJson {
 
     /** Returns the indented JSON text of a record or a JSON object. */
     public static String format(Object value) {
-        try {
-            return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(value);
-        } catch (JsonProcessingException unsupportedType) {
-            throw new IllegalArgumentException(unsupportedType);
-        }
+        return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(value);
     }
 
     /**
@@ -54,14 +51,9 @@ public final class ApiJson {
      */
     public static byte[] encode(Object value, boolean hidesPayloads) {
         ByteArrayBuilder bytes = new ByteArrayBuilder();
-        try {
-            (hidesPayloads ? WITHOUT_PAYLOADS : MAPPER)
-                    .writerWithDefaultPrettyPrinter()
-                    .with(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
-                    .writeValue(bytes, value);
-        } catch (IOException unsupportedType) {
-            throw new IllegalArgumentException(unsupportedType);
-        }
+        (hidesPayloads ? WITHOUT_PAYLOADS : MAPPER)
+                .writerWithDefaultPrettyPrinter()
+                .writeValue(bytes, value);
         bytes.append('\n');
         return bytes.toByteArray();
     }
@@ -73,22 +65,19 @@ public final class ApiJson {
      * @throws IllegalArgumentException if a field has the wrong type
      */
     public static <T> T read(JsonObject json, Class<T> type) {
-        try {
-            return bind(complete(json, type), type);
-        } catch (IllegalArgumentException mismatch) {
-            if (mismatch.getCause() instanceof JsonMappingException cause) { // its message has Java's type names
-                String field = cause.getPath().stream()
-                        .map(JsonMappingException.Reference::getFieldName)
-                        .filter(Objects::nonNull)
-                        .collect(Collectors.joining("."));
-                throw new IllegalArgumentException("the field " + field + " has an unexpected type", mismatch);
-            }
-            throw mismatch;
-        }
+        return bind(complete(json, type), type);
     }
 
     static <T> T bind(@Nullable Object json, Class<T> type) {
-        return MAPPER.convertValue(json, type);
+        try {
+            return MAPPER.convertValue(json, type);
+        } catch (JacksonException mismatch) { // its message has Java's type names
+            String field = mismatch.getPath().stream()
+                    .map(JacksonException.Reference::getPropertyName)
+                    .filter(Objects::nonNull)
+                    .collect(Collectors.joining("."));
+            throw new IllegalArgumentException("the field " + field + " has an unexpected type", mismatch);
+        }
     }
 
     private static @Nullable Object complete(@Nullable Object value, Type type) {

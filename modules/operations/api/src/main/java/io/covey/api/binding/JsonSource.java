@@ -1,10 +1,6 @@
 package io.covey.api.binding;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.vertx.core.json.Json;
-import java.io.IOException;
 import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +8,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** Implements {@link AnyJson} on the text of a body, because parsing would round numbers and change their spelling. */
 final class JsonSource {
@@ -29,26 +30,26 @@ final class JsonSource {
         }
         StringBuilder quoted = new StringBuilder();
         int copied = 0;
-        try (JsonParser parser = FACTORY.createParser(body.toCharArray())) {
+        try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), body.toCharArray())) {
             while (parser.nextToken() != null) {
-                if (parser.hasToken(JsonToken.FIELD_NAME)
+                if (parser.hasToken(JsonToken.PROPERTY_NAME)
                         && names.contains(parser.currentName())
                         && nextIsQuoted(parser)) {
                     int start = (int) parser.currentTokenLocation().getCharOffset();
                     int end = parser.currentToken().isScalarValue()
-                            ? start + parser.getTextLength()
+                            ? start + parser.getStringLength()
                             : (int) parser.skipChildren().currentTokenLocation().getCharOffset() + 1;
                     quoted.append(body, copied, start).append(Json.encode(body.substring(start, end)));
                     copied = end;
                 }
             }
-        } catch (IOException malformed) {
+        } catch (JacksonException malformed) {
             return body; // the caller's parser reports the position
         }
         return copied == 0 ? body : quoted.append(body, copied, body.length()).toString();
     }
 
-    private static boolean nextIsQuoted(JsonParser parser) throws IOException {
+    private static boolean nextIsQuoted(JsonParser parser) {
         JsonToken value = parser.nextToken();
         return value != JsonToken.VALUE_STRING && value != JsonToken.VALUE_NULL;
     }

@@ -1,23 +1,22 @@
 package io.covey.api.binding;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.BeanDescription;
-import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.SerializationConfig;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
-import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.ser.BeanPropertyWriter;
+import tools.jackson.databind.ser.ValueSerializerModifier;
 
 /** Makes Jackson replace or omit the fields that have {@link PayloadData}. */
-final class PayloadFilter extends BeanSerializerModifier {
+final class PayloadFilter extends ValueSerializerModifier {
     private static final long serialVersionUID = 1;
 
     @Override
     public List<BeanPropertyWriter> changeProperties(
-            SerializationConfig config, BeanDescription type, List<BeanPropertyWriter> fields) {
+            SerializationConfig config, BeanDescription.Supplier type, List<BeanPropertyWriter> fields) {
         List<BeanPropertyWriter> kept = new ArrayList<>();
         for (BeanPropertyWriter field : fields) {
             PayloadData data = field.getAnnotation(PayloadData.class);
@@ -31,7 +30,7 @@ final class PayloadFilter extends BeanSerializerModifier {
         return kept;
     }
 
-    private static final class Replacement extends JsonSerializer<Object> {
+    private static final class Replacement extends ValueSerializer<Object> {
         private final String text;
 
         Replacement(String text) {
@@ -39,7 +38,7 @@ final class PayloadFilter extends BeanSerializerModifier {
         }
 
         @Override
-        public void serialize(Object value, JsonGenerator out, SerializerProvider provider) throws IOException {
+        public void serialize(Object value, JsonGenerator out, SerializationContext context) {
             out.writeString(value.equals("") ? "" : text);
         }
     }

@@ -1,7 +1,5 @@
 package io.covey.api.binding;
 
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
@@ -10,6 +8,8 @@ import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.TokenStreamLocation;
 
 /**
  * Validates the parameters and the body of one request against its record. Every method throws
@@ -90,7 +90,7 @@ public final class RequestReader<Q> {
 
     /** Returns only where parsing failed, since the parser's message names its own classes and options. */
     private static String position(DecodeException malformed) {
-        JsonLocation at = malformed.getCause() instanceof JsonProcessingException cause ? cause.getLocation() : null;
+        TokenStreamLocation at = malformed.getCause() instanceof JacksonException cause ? cause.getLocation() : null;
         return at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr();
     }
 

@@ -1,7 +1,5 @@
 package io.covey.api.openapi;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.victools.jsonschema.generator.SchemaBuilder;
 import com.github.victools.jsonschema.generator.SchemaGenerator;
 import io.covey.api.ErrorResponse;
@@ -14,6 +12,8 @@ import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Generates the OpenAPI 3.1 document from the routes in {@link RestApi} and the JSON Schemas of their records. */
 public final class OpenApiGenerator {

@@ -1,9 +1,10 @@
 package io.covey.management.http;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import java.io.IOException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Estimates the heap that a request needs until its response, from the shape of its JSON body and before any of it is
@@ -31,14 +32,14 @@ public record BodyCost(int bytesMax, int lineBytes, int itemBytes) {
     /** Returns the cost of the values, in addition to the {@link #COPIES}. Stops counting above {@code max}. */
     long ofValues(byte[] body, long max) {
         long bytes = 0;
-        try (JsonParser parser = JSON.createParser(body)) {
+        try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), body)) {
             for (JsonToken token = parser.nextToken(); token != null && bytes <= max; token = parser.nextToken()) {
                 bytes += token == JsonToken.START_OBJECT ? OBJECT_BYTES : token.isStructEnd() ? 0 : VALUE_BYTES;
                 if (token == JsonToken.VALUE_STRING && lineBytes > 0) {
-                    bytes += ofText(parser.getTextCharacters(), parser.getTextOffset(), parser.getTextLength());
+                    bytes += ofText(parser.getStringCharacters(), parser.getStringOffset(), parser.getStringLength());
                 }
             }
-        } catch (IOException malformed) {
+        } catch (JacksonException malformed) {
             return bytes; // the route's parser gets no further, and reports the position
         }
         return bytes;

@@ -1,6 +1,5 @@
 package io.covey.management.http;
 
-import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import io.covey.broker.memory.NodeAccount;
 import io.covey.observability.Meters;
 import io.covey.observability.Metric;
@@ -16,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.util.ByteArrayBuilder;
 
 /**
  * Receives the bodies of requests, and charges them to the node's memory account until their responses [bounded

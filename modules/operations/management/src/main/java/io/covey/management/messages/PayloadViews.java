@@ -1,7 +1,5 @@
 package io.covey.management.messages;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.covey.api.MessagesApi.DecodedPayload;
 import io.covey.api.MessagesApi.MessageView;
 import io.covey.api.MessagesApi.SparkplugView;
@@ -25,6 +23,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Decodes payloads for display, with the schemas and Sparkplug births. Confined to the management event loop. */
 public final class PayloadViews {
@@ -34,7 +34,6 @@ public final class PayloadViews {
     private static final int BIRTHS_MAX = 200;
 
     private static final Birth UNKNOWN = new Birth(SparkplugMetrics.NONE, 0);
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Vertx vertx;
     private final RunningBroker broker;
@@ -138,8 +137,10 @@ public final class PayloadViews {
         try {
             Object value = schema.format().decode(payload, new DisplayBudget(payload));
             return new DecodedPayload(
-                    schema.name(), value instanceof String text ? text : JSON.writeValueAsString(value), null);
-        } catch (PayloadException | JsonProcessingException e) {
+                    schema.name(),
+                    value instanceof String text ? text : JsonMapper.shared().writeValueAsString(value),
+                    null);
+        } catch (PayloadException | JacksonException e) {
             return new DecodedPayload(schema.name(), null, e.getMessage());
         }
     }

@@ -1,11 +1,11 @@
 package io.covey.benchmarks.report;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import tools.jackson.core.io.JsonStringEncoder;
 
 /** The result of a run: named values in insertion order, and the faults found. */
 public final class Report {
@@ -80,6 +80,6 @@ public final class Report {
     }
 
     private static String quoted(String text) {
-        return '"' + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"';
+        return '"' + new String(JsonStringEncoder.getInstance().quoteAsCharArray(text)) + '"';
     }
 }

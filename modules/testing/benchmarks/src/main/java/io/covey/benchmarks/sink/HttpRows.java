@@ -1,6 +1,5 @@
 package io.covey.benchmarks.sink;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.covey.benchmarks.report.DriverFailure;
@@ -13,6 +12,8 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
 
 /** Both ends of the HTTP target of the sinks benchmark. A row is a line of NDJSON. */
 final class HttpRows {
@@ -78,17 +79,16 @@ final class HttpRows {
             }
         }
 
-        private static ByteArrayOutputStream encode(List<BenchTarget.Reading> batch) throws IOException {
+        private static ByteArrayOutputStream encode(List<BenchTarget.Reading> batch) {
             ByteArrayOutputStream body = new ByteArrayOutputStream(batch.size() * 96);
-            try (JsonGenerator json = SensorValues.JSON.createGenerator(body)) {
-                json.setRootValueSeparator(null);
+            try (JsonGenerator json = SensorValues.JSON.createGenerator(ObjectWriteContext.empty(), body)) {
                 for (BenchTarget.Reading reading : batch) {
                     SensorValues values = SensorValues.parse(reading.payload());
                     json.writeStartObject();
-                    json.writeNumberField("timestamp", reading.receivedMillis());
-                    json.writeStringField("device", reading.device());
-                    json.writeNumberField("temp", values.temp());
-                    json.writeNumberField("rpm", values.rpm());
+                    json.writeNumberProperty("timestamp", reading.receivedMillis());
+                    json.writeStringProperty("device", reading.device());
+                    json.writeNumberProperty("temp", values.temp());
+                    json.writeNumberProperty("rpm", values.rpm());
                     json.writeEndObject();
                     json.writeRaw('\n');
                 }

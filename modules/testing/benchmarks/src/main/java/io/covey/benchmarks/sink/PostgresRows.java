@@ -1,7 +1,6 @@
 package io.covey.benchmarks.sink;
 
 import io.covey.benchmarks.report.DriverFailure;
-import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -65,7 +64,7 @@ final class PostgresRows implements BenchTarget.Counter, BenchTarget.Writer {
             }
             insert.executeBatch();
             connection.commit();
-        } catch (SQLException | IOException e) {
+        } catch (SQLException e) {
             throw failure(e);
         }
     }

@@ -1,21 +1,21 @@
 package io.covey.benchmarks.sink;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import java.io.IOException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** The two fields that both sides of the sinks benchmark extract from a payload. */
 record SensorValues(double temp, long rpm) {
-    static final JsonFactory JSON = new JsonFactory();
+    static final JsonFactory JSON = JsonFactory.builder().rootValueSeparator("").build();
     static final String PAYLOAD = "{\"temp\":71.25,\"rpm\":1480,\"pressure\":4.18,\"state\":\"running\",\"ok\":true}";
 
-    static SensorValues parse(byte[] payload) throws IOException {
+    static SensorValues parse(byte[] payload) {
         double temp = Double.NaN;
         long rpm = 0;
-        try (JsonParser parser = JSON.createParser(payload)) {
+        try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), payload)) {
             parser.nextToken();
-            while (parser.nextToken() == JsonToken.FIELD_NAME) {
+            while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
                 String name = parser.currentName();
                 parser.nextToken();
                 switch (name) {
