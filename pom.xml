@@ -62,8 +62,6 @@
     <log4j.version>2.26.1</log4j.version>
     <logback.version>1.6.10</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <errorprone.version>2.54.0</errorprone.version>
-    <nullaway.version>0.14.4</nullaway.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
@@ -103,9 +101,9 @@
     <!-- A module's tests run for seconds: the optimising compiler would take more time than its code saves,
          and G1's write barriers and concurrent threads cost CPU time too. -->
     <test.jvm.args>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.args>
-    <!-- The tiers of CONTRIBUTING.md. The gate runs every test that no suite claims, so no test is left out. -->
+    <!-- The tiers of CONTRIBUTING.md. The suite slow runs every test that neither the gate nor these suites claim. -->
     <suite.tags>faults|integrations|memory|packaging|search|timing</suite.tags>
-    <test.tags>!(slow|${suite.tags})</test.tags>
+    <test.tags>!(gate|slow|${suite.tags})</test.tags>
     <!-- Whether TimeBounds asserts its bounds, and which integration tests may run beside another. -->
     <covey.timing>false</covey.timing>
     <concurrent.tags>beside-others</concurrent.tags>
@@ -113,7 +111,7 @@
     <!-- Whether the tests with the tag "sampled" run only some of their seeds or releases. -->
     <covey.sample>true</covey.sample>
     <japicmp.phase>verify</japicmp.phase>
-    <errorprone.args>-XepDisableWarningsInGeneratedCode -Xep:MissingSummary:OFF -Xep:EqualsGetClass:OFF -Xep:StringSplitter:OFF -Xep:InvalidBlockTag:OFF -Xep:EmptyBlockTag:OFF -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:DoNotCallSuggester:OFF -Xep:OperatorPrecedence:OFF -Xep:InlineMeSuggester:OFF -Xep:LongDoubleConversion:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:UnnamedVariable:OFF -Xep:IfChainToSwitch:OFF -Xep:RefactorSwitch:OFF -Xep:ExposedPrivateType:OFF -Xep:NotJavadoc:OFF -Xep:InlineFormatString:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:ReferenceEquality:OFF -Xep:UnusedVariable:WARN</errorprone.args>
+    <spotless.phase>none</spotless.phase>
   </properties>
 
   <dependencyManagement>
@@ -751,7 +749,7 @@
             <goals>
               <goal>check</goal>
             </goals>
-            <phase>process-sources</phase>
+            <phase>${spotless.phase}</phase>
           </execution>
         </executions>
       </plugin>
@@ -760,7 +758,7 @@
 
   <profiles>
     <profile>
-      <!-- -Dsuite=NAME runs the tests with that tag. The next three profiles override this for their names. -->
+      <!-- -Dsuite=NAME runs the tests with that tag. The next four profiles override this for their names. -->
       <id>suite</id>
       <activation>
         <property>
@@ -785,8 +783,8 @@
                   <rules>
                     <requireProperty>
                       <property>suite</property>
-                      <regex>gate|${suite.tags}</regex>
-                      <regexMessage>suite: '${suite}' is not allowed; expected gate|${suite.tags}</regexMessage>
+                      <regex>gate|slow|${suite.tags}</regex>
+                      <regexMessage>suite: '${suite}' is not allowed; expected gate|slow|${suite.tags}</regexMessage>
                     </requireProperty>
                   </rules>
                 </configuration>
@@ -805,7 +803,42 @@
         </property>
       </activation>
       <properties>
-        <test.tags>!(${suite.tags})</test.tags>
+        <test.tags>!(slow|${suite.tags})</test.tags>
+        <spotless.phase>process-sources</spotless.phase>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <!-- For scripts/lint. -->
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>lint-classpath</id>
+                <goals>
+                  <goal>build-classpath</goal>
+                </goals>
+                <phase>test-compile</phase>
+                <configuration>
+                  <excludeGroupIds>io.covey</excludeGroupIds>
+                  <outputFile>${project.build.directory}/lint-classpath</outputFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>suite-slow</id>
+      <activation>
+        <property>
+          <name>suite</name>
+          <value>slow</value>
+        </property>
+      </activation>
+      <properties>
+        <test.tags>slow &amp; !(${suite.tags})</test.tags>
       </properties>
     </profile>
     <profile>
@@ -848,81 +881,11 @@
       </properties>
     </profile>
     <profile>
-      <!-- Error Prone and NullAway, which take several times as long as the compiler: mvn -Plint test-compile -->
-      <id>lint</id>
-      <build>
-        <!-- The compiler would skip the classes of another build as up to date. The gate also runs both builds concurrently. -->
-        <directory>${maven.multiModuleProjectDirectory}/target/lint/${project.artifactId}</directory>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>properties-maven-plugin</artifactId>
-            <version>1.5.0</version>
-            <executions>
-              <execution>
-                <id>lint-exempt</id>
-                <goals>
-                  <goal>read-project-properties</goal>
-                </goals>
-                <phase>generate-test-sources</phase>
-                <configuration>
-                  <files>
-                    <file>${maven.multiModuleProjectDirectory}/.mvn/lint-exempt.properties</file>
-                  </files>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <compilerArgs>
-                <arg>-Xlint:all,-processing,-serial,-classfile</arg>
-                <arg>-Werror</arg>
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne ${errorprone.args} -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
-              </compilerArgs>
-              <annotationProcessorPaths>
-                <path>
-                  <groupId>com.google.errorprone</groupId>
-                  <artifactId>error_prone_core</artifactId>
-                  <version>${errorprone.version}</version>
-                </path>
-                <path>
-                  <groupId>com.uber.nullaway</groupId>
-                  <artifactId>nullaway</artifactId>
-                  <version>${nullaway.version}</version>
-                </path>
-              </annotationProcessorPaths>
-            </configuration>
-            <executions>
-              <execution>
-                <!-- Error Prone checks all tests but those in .mvn/lint-exempt.properties. NullAway checks only main code. -->
-                <id>default-testCompile</id>
-                <configuration>
-                  <compilerArgs combine.self="override">
-                    <arg>-Xlint:all,-processing,-serial,-classfile</arg>
-                    <arg>-Werror</arg>
-                    <arg>-XDcompilePolicy=simple</arg>
-                    <arg>--should-stop=ifError=FLOW</arg>
-                    <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                    <arg>-Xplugin:ErrorProne ${errorprone.args} -XepExcludedPaths:.*/(${lint.exempt}) -Xep:NullAway:OFF</arg>
-                  </compilerArgs>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
       <!-- No static checks, and no download of their tools: for scripts/covey and the edit loop. -->
       <id>fast</id>
       <properties>
         <japicmp.phase>none</japicmp.phase>
+        <spotless.phase>none</spotless.phase>
       </properties>
       <build>
         <plugins>
@@ -933,16 +896,6 @@
               <proc>none</proc>
               <compilerArgs combine.self="override" />
             </configuration>
-          </plugin>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default</id>
-                <phase>none</phase>
-              </execution>
-            </executions>
           </plugin>
         </plugins>
       </build>

@@ -1,7 +1,7 @@
 version: 2
 updates:
   - package-ecosystem: maven
-    directory: /
+    directories: [/, /.ci/tools]
     schedule:
       interval: weekly
     groups:

@@ -11,7 +11,7 @@ permissions:
 
 jobs:
   verify:
-    name: Build and lint
+    name: Build
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
@@ -25,7 +25,6 @@ jobs:
         with:
           maven-version: 3.10.3
       - run: mvn -B -ntp verify
-      - run: mvn -B -ntp -Plint test-compile
 
   macos:
     name: README commands on macOS

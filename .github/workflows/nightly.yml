@@ -12,6 +12,11 @@ jobs:
   suites:
     uses: ./.github/workflows/suites.yml
 
+  gate:
+    uses: ./.github/workflows/suites.yml
+    with:
+      suites: '["gate"]'
+
   seeds:
     runs-on: ubuntu-24.04
     timeout-minutes: 120

@@ -6,7 +6,7 @@ on:
     inputs:
       suites:
         type: string
-        default: '["faults", "integrations", "memory", "packaging", "search", "timing"]'
+        default: '["faults", "integrations", "memory", "packaging", "search", "slow", "timing"]'
 
 permissions:
   contents: read
@@ -25,7 +25,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # the upgrade test builds the previous release
+          fetch-depth: 0 # the upgrade test builds the previous release, and scripts/lint compares with an earlier commit
       - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: ${{ runner.temp }}/bin/micromamba

@@ -339,38 +339,11 @@
 
   <profiles>
     <profile>
-      <id>lint</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <executions>
-              <execution>
-                <!-- Runs Error Prone and NullAway here, to keep them out of the POM that users copy. -->
-                <id>lint-plugin-example</id>
-                <goals>
-                  <goal>testCompile</goal>
-                </goals>
-                <configuration>
-                  <compileSourceRoots>
-                    <root>${maven.multiModuleProjectDirectory}/docs/plugin-example/src/main/java</root>
-                    <root>${maven.multiModuleProjectDirectory}/docs/plugin-example/src/test/java</root>
-                  </compileSourceRoots>
-                  <outputDirectory>${project.build.directory}/example-classes</outputDirectory>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <id>suite-gate</id>
+      <id>suite-slow</id>
       <activation>
         <property>
           <name>suite</name>
-          <value>gate</value>
+          <value>slow</value>
         </property>
       </activation>
       <properties>

@@ -345,5 +345,67 @@
         </plugins>
       </build>
     </profile>
+    <profile>
+      <!-- One JVM runs the gate's classes, so that they share one node and one cluster. -->
+      <id>suite-gate</id>
+      <activation>
+        <property>
+          <name>suite</name>
+          <value>gate</value>
+        </property>
+      </activation>
+      <properties>
+        <helm.phase>none</helm.phase>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <configuration>
+                  <groups>${test.tags}</groups>
+                  <forkCount>1</forkCount>
+                  <includesFile>${maven.multiModuleProjectDirectory}/.ci/gate.list</includesFile>
+                </configuration>
+              </execution>
+              <execution>
+                <id>alone</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- An integration test needs no tag to be in this suite. -->
+      <id>suite-slow</id>
+      <activation>
+        <property>
+          <name>suite</name>
+          <value>slow</value>
+        </property>
+      </activation>
+      <properties>
+        <test.tags>!(${suite.tags})</test.tags>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <excludes>
+                <exclude>**/*$*</exclude>
+              </excludes>
+              <excludesFile>${maven.multiModuleProjectDirectory}/.ci/gate.list</excludesFile>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>

@@ -11,6 +11,7 @@ import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.replay.ReplayedFormat;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -40,6 +41,7 @@ class UpgradeTest {
 
     @ParameterizedTest
     @MethodSource("earlierFormats")
+    @Tag("gate")
     void anUpgradeAndItsSnapshotChangeNothingThatTheNextBatchWouldNot(int format) {
         for (int seed = 0; seed < SEEDS; seed++) {
             RandomCommands commands = new RandomCommands(seed);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -99,6 +100,7 @@ class UserLettersTest {
 
     @ParameterizedTest
     @CsvSource({"ann, false", "ann, true", "$tenants/acme/ann, false", "$tenants/acme/ann, true"})
+    @Tag("gate")
     void otherUsersAndNamesakesInOtherTenantsKeepTheirLettersInOrder(String user, boolean onDisk) {
         append(LETTERS);
         if (onDisk) {

@@ -12,6 +12,7 @@ import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LeaseTest {
@@ -338,6 +339,7 @@ class LeaseTest {
     @Test
     @DisplayName(
             "[lease required to serve] whatever is lost, late, frozen, cut off or restarted, no majority overlooks a holder, no lease outlives its request, and no term that of a node that is gone")
+    @Tag("slow")
     void noMajorityOverlooksAHolder() {
         int pairs = 0;
         int agreements = 0;

@@ -19,6 +19,7 @@ class NodeControlSimulationTest {
     @Test
     @DisplayName(
             "what was told to be live is known by every node that serves, whatever is lost, late, cut off or frozen")
+    @Tag("slow")
     void whatIsLiveIsKnownByEveryNodeThatServes() {
         int live = 0;
         int restarts = 0;

@@ -108,6 +108,7 @@ class RouteIntakeTest {
     }
 
     @Test
+    @Tag("slow")
     void changesOfOnePartitionThatOvertakeEachOtherAreTakenInOrder() {
         delta(2, 1, 0, 2, "b");
         delta(3, 1, 0, 4, "d");

@@ -6,6 +6,7 @@ import io.covey.routing.ShardAddress;
 import io.covey.routing.ShardRoute;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Loads large route tables on event loops that are charged virtual time for each route. */
@@ -80,6 +81,7 @@ class RouteLoadingTest {
     }
 
     @Test
+    @Tag("slow")
     void aNewIncarnationLoadsOnlyTheChanges() {
         startWithFleet(SLICE);
         nodes.pagedRoutes = 0;
@@ -120,6 +122,7 @@ class RouteLoadingTest {
     }
 
     @Test
+    @Tag("slow")
     void theRoutesOfConnectedClientsArePagedAndRemovedInSlices() {
         startWithFleet(SLICE);
         ShardAddress shard = new ShardAddress(process(0).node, 1);

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -90,6 +91,7 @@ class ZonePlacementTest {
         "abcabcabcabcabc,2,271",
         "abcabca,2,4096"
     })
+    @Tag("slow")
     void spreadsReplicasAndBalancesNodes(String zones, int replicas, int partitions) {
         List<Node<Integer>> nodes = nodes(zones);
 
@@ -170,6 +172,7 @@ class ZonePlacementTest {
     }
 
     @Test
+    @Tag("slow")
     void randomMembershipChangesKeepTheSpreadAndConverge() {
         for (int seed = 0; seed < 100; seed++) {
             Random random = new Random(seed);

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,6 +37,7 @@ class HashedRoutesTest {
 
     @ParameterizedTest
     @CsvSource({"0, 48", "3, 48", "0, 2", "3, 5"})
+    @Tag("slow")
     void noRouteIsLostAndOnlyCollisionsAddAny(int routesMin, int bits) {
         Random random = new Random(routesMin + 100L * bits);
         RouteTableWriter writer = new RouteTableWriter(new RouteHashing(random.nextLong(), routesMin, bits));

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -217,6 +218,7 @@ class RouteTableTest {
     }
 
     @Test
+    @Tag("slow")
     void tablesAgreeWithNaiveListsAndDigestsWithContents() {
         long seed = 90_210;
         Random random = new Random(seed);

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TopicTrieTest {
@@ -45,6 +46,7 @@ class TopicTrieTest {
     }
 
     @Test
+    @Tag("slow")
     void matchingAgreesWithAListOfFiltersThroughAddsAndRemoves() {
         long seed = 7_041;
         Random random = new Random(seed);

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * that may restart empty. {@code -Dcovey.link.seed=N} and {@code -Dcovey.link.seeds=COUNT} choose other seeds.
  */
 @Tag("sampled")
+@Tag("slow")
 class BadLinkTest {
     private final BridgeModel model = new BridgeModel();
     private final ModelRemote remote = model.remote;

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code -Dcovey.bridge.seeds=COUNT} choose other seeds.
  */
 @Tag("sampled")
+@Tag("slow")
 class BridgeSimulationTest {
     private static final int STEPS = 300;
     private static final int RETAINED_TOPICS = 6;

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.covey.bridge.settings.BridgeSettings;
 import io.covey.protocol.QoS;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @NullMarked
+@Tag("slow")
 class ByteRateTest {
     @ParameterizedTest
     @CsvSource({"0, 1000, 46", "5, 1000, 25", "0, 30000, 2"})

@@ -29,10 +29,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("slow")
 class PluginAuthProviderTest extends PluginFixture {
     private final BlockingQueue<AuthenticationStep> results = new LinkedBlockingQueue<>();
     private final BrokerMetrics metrics = new BrokerMetrics();

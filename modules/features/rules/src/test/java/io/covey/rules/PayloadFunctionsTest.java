@@ -16,6 +16,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Decodes the payloads in {@code payloads.txt}, which other implementations have encoded. */
@@ -137,6 +138,7 @@ class PayloadFunctionsTest {
     }
 
     @Test
+    @Tag("slow")
     void aCorruptPayloadOrDescriptorIsNeverAnInternalError() {
         Random random = new Random(1);
         for (String name : List.of("reading", "birth", "cbor", "descriptors")) {

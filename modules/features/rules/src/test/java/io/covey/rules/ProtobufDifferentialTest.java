@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,6 +31,7 @@ import tools.jackson.databind.ObjectMapper;
 
 /** Compares the Protobuf decoders with protobuf-java's parser and its JSON mapping. */
 @NullMarked
+@Tag("slow")
 class ProtobufDifferentialTest {
     private static final int SEEDS = 600;
     private static final ObjectMapper JSON = new ObjectMapper();

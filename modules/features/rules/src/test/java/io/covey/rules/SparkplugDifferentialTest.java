@@ -37,6 +37,7 @@ import org.eclipse.tahu.util.CompressionAlgorithm;
 import org.eclipse.tahu.util.PayloadUtil;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
@@ -47,6 +48,7 @@ import tools.jackson.databind.ObjectMapper;
  */
 @NullMarked
 @SuppressWarnings("JavaUtilDate") // Tahu's API
+@Tag("slow")
 class SparkplugDifferentialTest {
     private static final int SEEDS = 400;
     private static final Rule RULE = Rule.parse("SELECT spb_decode(payload) AS p FROM \"t/#\"");

@@ -7,9 +7,11 @@ import io.covey.protocol.Message;
 import io.covey.source.log.SourceRecord;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @NullMarked
+@Tag("slow")
 class SourceLettersTest {
     @Test
     void theReceiversFollowWhatTheLastReleaseReads() {

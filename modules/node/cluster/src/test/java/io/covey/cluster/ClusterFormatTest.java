@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
+@Tag("slow")
 class ClusterFormatTest {
     private static final Address ADDRESS = new Address(InetAddress.getLoopbackAddress(), 5701);
     private static final Map<String, String> PREVIOUS = release(OLDEST, OLDEST);
@@ -93,7 +94,6 @@ class ClusterFormatTest {
     }
 
     @Test
-    @Tag("slow")
     void aClusterThatHasNotRaisedItsVersionYetIsRejected() {
         try (TestCluster cluster = TestCluster.of(1, 0)) {
             IMap<String, Object> registry =
@@ -109,7 +109,6 @@ class ClusterFormatTest {
     }
 
     @Test
-    @Tag("slow")
     void theVersionRisesWhenTheHoldIsRemovedAndALateHoldIsRejected() {
         List<ClusterSettings> settings = TestMember.settings(3, 2, 1);
         List<TestMember> members = new ArrayList<>(

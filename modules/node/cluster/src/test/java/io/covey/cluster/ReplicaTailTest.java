@@ -20,9 +20,11 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class ReplicaTailTest {
     private static final ShardAddress SENDER = new ShardAddress(1, 0);
     private static final long BUCKET_BYTES = 4 << 20;

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +47,7 @@ class SettingsTest {
 
     @ParameterizedTest
     @MethodSource("all")
+    @Tag("slow")
     void withoutAnythingAKeyHasItsDefault(Setting setting) {
         boolean needsEntry = setting.key().startsWith("bridges.")
                 || setting.key().startsWith("validations.")
@@ -76,6 +78,7 @@ class SettingsTest {
 
     @ParameterizedTest
     @MethodSource("all")
+    @Tag("slow")
     void aKeyIsTakenFromFileAndEnvironmentAndAssignment(Setting setting) throws Exception {
         String key = concrete(setting);
         String value = otherThanDefault(setting);
@@ -108,6 +111,7 @@ class SettingsTest {
 
     @ParameterizedTest
     @MethodSource("all")
+    @Tag("slow")
     void aNumberTakesBothEndsOfItsRangeAndNothingBeyond(Setting setting) {
         if (setting.type() == Type.NUMBER) {
             String key = concrete(setting);

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,6 +50,7 @@ class TextFileTest {
     }
 
     @Test
+    @Tag("slow")
     void everyFormGivesTheSameConfiguration() throws Exception {
         Path file = directory.resolve("covey.yaml");
         Files.writeString(file, CLEAN);

@@ -20,12 +20,14 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Against H2. DatabaseLogInTest of integration-tests covers PostgreSQL and MariaDB. */
 @Timeout(60)
+@Tag("slow")
 class JdbcPoolTest {
     private static final Secret NO_PASSWORD =
             ConfigurationLoader.load(null, Map.of(), List.of()).get(AuthKeys.SQL_PASSWORD);

@@ -9,6 +9,7 @@ import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import org.bouncycastle.asn1.x509.GeneralName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ class ServerCertificatesTest {
     }
 
     @Test
+    @Tag("slow")
     void keysFindTheirCertificatesInAnyOrder() throws Exception {
         KeyPair one = TestAuthority.newKeys("RSA", 2048);
         KeyPair two = TestAuthority.newKeys("EC", 256);

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.LongAdder;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TopicTrafficTest {
@@ -128,6 +129,7 @@ class TopicTrafficTest {
     }
 
     @Test
+    @Tag("slow")
     void aFullTreeIsSearchedIgnoringCase() {
         LiveTopics live = new LiveTopics(128L << 20, skipped);
         live.record("c", message("zigbee2mqtt/Kitchen", 1, 0));

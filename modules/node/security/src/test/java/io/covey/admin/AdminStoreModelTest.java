@@ -11,10 +11,12 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Three nodes write, miss changes and lose responses. After a successful sync, a cache must equal the model. */
+@Tag("slow")
 class AdminStoreModelTest {
     private record Expected(int value, long untilMillis) {}
 

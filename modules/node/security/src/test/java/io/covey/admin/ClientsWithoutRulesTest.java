@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -117,6 +118,7 @@ class ClientsWithoutRulesTest implements Administration.Node {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("slow")
     void noSequenceOfChangesAndRestartsOpensTheNodeAgain(int seed) {
         Random random = new Random(seed);
         restart();

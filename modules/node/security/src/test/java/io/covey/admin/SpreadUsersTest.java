@@ -51,10 +51,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Two nodes share five real buckets, which have more users than the nodes cache. */
+@Tag("slow")
 class SpreadUsersTest implements RecordTransport, Administration.Node {
     private static final byte[] PASSWORD = "secret".getBytes(StandardCharsets.UTF_8);
     private static final String HASH = PasswordHash.ofPbkdf2(PASSWORD, 1);

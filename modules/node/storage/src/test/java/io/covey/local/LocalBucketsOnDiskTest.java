@@ -34,12 +34,14 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node alone and its disk: what a day of traffic leaves on it, and what a disk that does not answer holds up. */
 @Timeout(120)
+@Tag("gate")
 class LocalBucketsOnDiskTest {
     private static final int PARTITIONS = 4;
     private static final int BACKLOG = 200;

@@ -26,12 +26,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A standalone node with RocksDB, and thresholds so small that a few hundred messages spill. */
 @Timeout(120)
+@Tag("gate")
 class QueueSpillTest {
     private static final int PARTITIONS = 2;
     private static final long MEMORY_BYTES = 1 << 20;

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 
 /** Rules about the use of modules and libraries that Maven's scopes cannot express. */
 @AnalyzeClasses(packages = "io.covey", importOptions = ImportOption.DoNotIncludeTests.class)
-@ArchTag("slow")
+@ArchTag("gate")
 class ArchitectureTest {
     private static final String[] CORE = {
         "io.covey.protocol..",

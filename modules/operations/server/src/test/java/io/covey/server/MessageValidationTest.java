@@ -47,6 +47,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,6 +59,7 @@ import org.slf4j.LoggerFactory;
 /** Validations as clients and operators see them. */
 @NullMarked
 @Timeout(120)
+@Tag("slow")
 class MessageValidationTest {
     private static final String REASON = "validation small: must have a maximum value of 9";
     private static final Properties EXPLAINED =

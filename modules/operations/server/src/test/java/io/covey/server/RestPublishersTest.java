@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** REST publishes share their clients only where that changes no order. */
 @NullMarked
 @Timeout(120)
+@Tag("slow")
 class RestPublishersTest {
     private static JsonObject message(String topic, String id) {
         return JsonObject.of(

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @NullMarked
 @Timeout(600)
+@Tag("slow")
 class RestRequestsTest {
     private static final long FIRST_SEED = Long.getLong("covey.rest.seed", 1);
     private static final int SEEDS = Integer.getInteger("covey.rest.seeds", 20);
@@ -31,7 +32,6 @@ class RestRequestsTest {
     private final Set<String> succeeded = new HashSet<>();
 
     @Test
-    @Tag("slow")
     void noGeneratedRequestHangsOrCausesAnInternalError(@TempDir Path data) throws Exception {
         Map<String, String> failures = new TreeMap<>();
         try (ManagedNode node = new ManagedNode(

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** After a reload, a running node has exactly the settings that the reload has reported. */
 @Timeout(180)
+@Tag("slow")
 class RunningReloadTest {
     private static final byte[] CONNECT = {0x10, 12, 0, 4, 'M', 'Q', 'T', 'T', 4, 2, 0, 0, 0, 0};
 
@@ -53,7 +54,6 @@ class RunningReloadTest {
     }
 
     @Test
-    @Tag("slow")
     void everyKeyIsAppliedOrKeepsItsValueUntilARestart() throws Exception {
         try (ManagedNode node = new ManagedNode(data)) {
             Map<String, String> started = values(node.effective());

@@ -13,12 +13,14 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @NullMarked
 @Timeout(120)
+@Tag("slow")
 class StoredConfigurationTest {
     private static JsonObject sink(String name, String sql, String topic) {
         String prefix = "sinks." + name;

@@ -22,6 +22,7 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,6 +100,7 @@ class UserLettersTest {
     }
 
     @Test
+    @Tag("slow")
     void aReplayPublishesNothingOfADeletedUserAfterANamesakeWasCreated() throws Exception {
         node.api("DELETE", INVALID, "");
         for (String user : List.of("leaver", "stayer")) {

@@ -24,12 +24,14 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.eclipse.paho.client.mqttv3.MqttClient;
 import org.eclipse.paho.client.mqttv3.MqttException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A plugin works end to end in the shaded jar. */
 @Timeout(60)
+@Tag("slow")
 class PluginInstanceTest {
     private final BlockingQueue<SinkRow> rows = new LinkedBlockingQueue<>();
     private final AtomicInteger writes = new AtomicInteger();

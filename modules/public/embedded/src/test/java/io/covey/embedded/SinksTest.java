@@ -11,9 +11,11 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.eclipse.paho.client.mqttv3.MqttClient;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Rules and HTTP sinks work with the relocated libraries. The Kafka client is not in the jar. */
+@Tag("slow")
 class SinksTest {
     @Test
     void aRuleFeedsAWebhook() throws Exception {

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Timeout(180)
 @BesideOthers
+@ExtendWith(SharedNode.class)
 class BridgeStoryTest {
     @TempDir
     static Path directory;
@@ -30,18 +32,15 @@ class BridgeStoryTest {
     private static int mosquittoPort;
     private static int coveyPort;
     private static Mosquitto mosquitto;
-    private static final List<NodeProcess> NODES = new ArrayList<>();
+    private static NodeProcess node;
 
     @BeforeAll
-    static void start() throws Exception {
+    static void start(NodeProcess remote) throws Exception {
         mosquitto = Mosquitto.start(directory);
         mosquittoPort = mosquitto.port();
-        int[] ports = LoopbackPorts.free(4);
+        int[] ports = LoopbackPorts.free(2);
         here = ports[0];
-        coveyPort = ports[2];
-        NodeProcess remote = NodeProcess.start("remote", ports[2], ports[3], List.of());
-        NODES.add(remote);
-        remote.awaitReady();
+        coveyPort = remote.mqttPort();
         List<String> bridges = new ArrayList<>();
         for (String protocol : List.of("5", "3.1.1")) {
             for (int port : new int[] {mosquittoPort, coveyPort}) {
@@ -51,8 +50,7 @@ class BridgeStoryTest {
                 bridges.add("bridges." + name + ".topics=# both 1 " + name + "/ there/" + name + "/");
             }
         }
-        NodeProcess node = NodeProcess.start("bridging", ports[0], ports[1], bridges);
-        NODES.add(node);
+        node = NodeProcess.start("bridging", ports[0], ports[1], bridges);
         node.awaitReady();
         Waiting.until(
                 "all bridges are connected",
@@ -65,7 +63,7 @@ class BridgeStoryTest {
 
     @AfterAll
     static void end() throws Exception {
-        for (NodeProcess node : NODES) {
+        if (node != null) {
             node.kill();
         }
         if (mosquitto != null) {
@@ -103,7 +101,7 @@ class BridgeStoryTest {
 
     @Test
     void healthTellsWhatEachBridgeDoes() throws Exception {
-        NodeProcess.Condition bridges = NODES.get(1).conditions().get("bridges");
+        NodeProcess.Condition bridges = node.conditions().get("bridges");
         assertThat(bridges.met()).isTrue();
         assertThat(bridges.detail())
                 .contains("mosquitto-5 connected to 127.0.0.1:" + mosquittoPort, "covey-3 connected to ");

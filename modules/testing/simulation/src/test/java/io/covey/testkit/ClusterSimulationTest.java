@@ -27,6 +27,15 @@ class ClusterSimulationTest {
     private static final int TAMPERED_SEEDS_MAX = 200;
 
     @Test
+    @Tag("gate")
+    void nothingAcknowledgedIsLostInAFewSeeds() {
+        SortedMap<Long, AssertionError> violations =
+                new SeedRunner(1, 4, Tampering.NONE).run(Long.MAX_VALUE, _ -> {}, _ -> {});
+
+        assertThat(violations.values()).isEmpty();
+    }
+
+    @Test
     @Tag("sampled")
     @Tag("slow")
     void nothingAcknowledgedIsLostOverManySeeds() {

@@ -2,6 +2,7 @@ package io.covey.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ClusterTrafficTest {
@@ -12,6 +13,7 @@ class ClusterTrafficTest {
     }
 
     @Test
+    @Tag("slow")
     void aMessageStaysAmongFewNodes() {
         ClusterTraffic.MessageCounts figures = new ClusterTraffic(6, 31).run();
 

@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * arrive once, in order and not early [durable before ack, exactly once, message ordering].
  */
 @NullMarked
+@Tag("gate")
 class DelayedKillTest {
     private static final int STEPS = 600;
     private static final int DELAY_MILLIS = 1_000;

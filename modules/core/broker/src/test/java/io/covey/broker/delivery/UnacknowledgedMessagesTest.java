@@ -13,6 +13,7 @@ import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.PubRec;
 import io.covey.protocol.packet.PubRel;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -50,6 +51,7 @@ class UnacknowledgedMessagesTest {
 
     @ParameterizedTest
     @CsvSource({"0, AT_LEAST_ONCE", "60, AT_LEAST_ONCE", "60, EXACTLY_ONCE"})
+    @Tag("gate")
     void oneMissingAcknowledgementStopsNothing(int expirySeconds, QoS qos) { // [MQTT-2.2.1-4]
         TestClient client = subscriber(expirySeconds);
         client.fails = "fails"::equals;

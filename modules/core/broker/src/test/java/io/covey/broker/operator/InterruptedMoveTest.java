@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -59,6 +60,7 @@ class InterruptedMoveTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("gate")
     void everyMessageArrivesOnceAndInOrder(Disturbance disturbance) {
         for (Setup setup : Setup.values()) {
             int batch = 0;

@@ -13,6 +13,7 @@ import io.covey.protocol.packet.SubscriptionRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What an operator changes about clients' sessions. */
@@ -143,6 +144,7 @@ class OperatorChangesTest {
     }
 
     @Test
+    @Tag("gate")
     void aFullQueueTakesNoMoreAndNothingIsLost() {
         int max = NodeSettings.SINGLE.queue().messagesMax();
         TestClient writer = node.client().connect("writer", true, 0);

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -53,6 +54,7 @@ class BroadcastThrottleTest {
         "V3_1_1,AT_LEAST_ONCE,true",
         "V3_1_1,EXACTLY_ONCE,true"
     })
+    @Tag("gate")
     void anotherClientOvertakesABurstToPersistentSessions(ProtocolVersion version, QoS qos, boolean acknowledging) {
         subscribe(1, true);
         devices.forEach(device -> device.acknowledges = acknowledging);
@@ -110,6 +112,7 @@ class BroadcastThrottleTest {
     }
 
     @Test
+    @Tag("gate")
     void publishersShareTheWindow() {
         subscribe(0, true);
         List<TestClient> senders = List.of(connect("a", 0, false), connect("b", 0, false), connect("c", 0, false));
@@ -151,6 +154,7 @@ class BroadcastThrottleTest {
 
     @ParameterizedTest
     @CsvSource({"0,AT_MOST_ONCE", "0,AT_LEAST_ONCE", "1,AT_MOST_ONCE", "1,EXACTLY_ONCE"})
+    @Tag("gate")
     void transientSessionsGetABurstInSlices(int shard, QoS qos) {
         subscribe(shard, false);
         Map<Integer, Integer> sentByTurn = new HashMap<>();

@@ -13,10 +13,12 @@ import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.PingReq;
 import io.covey.protocol.packet.PubRel;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A backend with a transient session reads a fleet that publishes at QoS 2. */
+@Tag("gate")
 class TransientExactlyOnceTest {
     private static final long LIMIT_BYTES = 64 << 20;
     /** More publishers than a shard can track as unfinished within that limit. */

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,6 +38,7 @@ class GroupMemberSessionTest {
 
     @ParameterizedTest
     @CsvSource({"t/x,plain", "plain,t/x", "t/x,t/y"})
+    @Tag("gate")
     void anUnacknowledgedPacketIdentifierIsNotReusedAfterAWrapAround(String held, String flowing) { // [MQTT-2.2.1-4]
         member.acknowledges = false;
         device.publish(held, "held", QoS.AT_LEAST_ONCE);

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -160,6 +161,7 @@ class GroupOwnerTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("gate")
     void onlyTheOwnerItsRolesAndGrantedUsersGetTheJobs(int seed) {
         Random random = new Random(seed);
         createOfflineWorker();

@@ -22,6 +22,7 @@ import io.covey.protocol.packet.PubRec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -93,6 +94,7 @@ class GroupRetriesTest {
     }
 
     @Test
+    @Tag("gate")
     void aSlowWorkerHasTheWholeTimeoutForEachJob() {
         fixture.declare(THREE_IN_FIVE_SECONDS);
         TestClient worker = fixture.worker("worker", 20);

@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -132,6 +133,7 @@ class GroupSpreadTest {
     }
 
     @Test
+    @Tag("gate")
     void theEndedSessionsThatWaitForAnUnlockAreBounded() {
         GroupFixture groups = new GroupFixture(20);
         groups.member("a", "client");
@@ -157,6 +159,7 @@ class GroupSpreadTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("gate")
     void theByteLimitAppliesToTheWholeGroup(QueueOverflow overflow) {
         GroupFixture groups = limited(100_000, BYTES_MAX, overflow, 20);
         groups.member("a", "any").disconnect();
@@ -207,6 +210,7 @@ class GroupSpreadTest {
 
     @ParameterizedTest
     @CsvSource({"any,0", "any,16", "client,0", "client,16"})
+    @Tag("gate")
     void aStalledMemberWithLargeMessagesDoesNotStopTheOthers(String group, long usedMebibytes) {
         GroupFixture groups = new GroupFixture(20);
         groups.cluster.buckets.delivery = new DeliveryBudget(16 << 20, usedMebibytes << 20);
@@ -232,6 +236,7 @@ class GroupSpreadTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("gate")
     void theMessageLimitAppliesToTheWholeGroup(QueueOverflow overflow) {
         GroupFixture groups = limited(100_000, BYTES_MAX, overflow, 20);
         groups.member("a", "any").disconnect();

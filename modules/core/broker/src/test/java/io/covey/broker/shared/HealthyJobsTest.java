@@ -148,6 +148,7 @@ class HealthyJobsTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("gate")
     void exactlyTheBadJobsBecomeDeadLetters(int seed) {
         Random random = new Random(new SplittableRandom(seed).nextLong());
         declare(

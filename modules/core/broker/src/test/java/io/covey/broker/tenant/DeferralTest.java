@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -136,6 +137,7 @@ class DeferralTest {
     /** Kills the publisher's node at each point of its publishes, and begins to defer before it resends them. */
     @ParameterizedTest
     @MethodSource("killTimes") // [message ordering]
+    @Tag("gate")
     void aResentQos2MessageDoesNotOvertakeAResentQos1Message(int killAfterMicros) {
         subscriber("slow", 3_600, TOPIC).writable(false);
         TestClient live = subscriber("transient", 0, TOPIC);

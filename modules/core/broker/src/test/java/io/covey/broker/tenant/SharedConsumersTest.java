@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -96,6 +97,7 @@ class SharedConsumersTest {
 
     @ParameterizedTest
     @MethodSource("table")
+    @Tag("gate")
     void oneTenantsLimitDelaysNoOtherTenantAndLosesNothing(Way way, Receiver receiver, String state) {
         limit(TenantQuotas.UNLIMITED);
         Supplier<List<String>> consume = stalled(receiver);

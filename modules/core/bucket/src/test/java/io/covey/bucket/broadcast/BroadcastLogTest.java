@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -311,6 +312,7 @@ class BroadcastLogTest {
     }
 
     @Test
+    @Tag("gate")
     void anUpgradedFleetJoinsItsAudienceInSlicesAndKeepsItsOrder() {
         bucket.format = ReplayedFormat.BROADCAST_LOGS - 1;
         fleet(5_000);

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -114,6 +115,7 @@ class LostBatchesTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("gate")
     void newMessagesArriveOnceAfterEachPartitionLosesARandomSuffix(int seed) {
         Random random = new Random(seed);
         for (int restart = 0; restart < 4; restart++) {

@@ -61,6 +61,7 @@ class OutcomesTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("gate")
     void everyQueuedMessageGetsOneTrueOutcome(int seed) {
         Random random = new Random(seed);
         QueueOverflow overflow = seed % 2 == 0 ? QueueOverflow.DROP_OLDEST : QueueOverflow.DROP_NEWEST;
@@ -203,6 +204,7 @@ class OutcomesTest {
     }
 
     @Test
+    @Tag("gate")
     void theOutcomesOfADroppedBroadcastTakeNoMemoryPerSessionAndMessage() {
         IntStream.range(0, 100).forEach(i -> startClean("d" + i));
         IntStream.range(0, 100).forEach(i -> publish("all", bucket.nowMillis + 1_000, true));

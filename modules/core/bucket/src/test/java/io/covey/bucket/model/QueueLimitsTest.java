@@ -7,6 +7,7 @@ import io.covey.bucket.TestBucket;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
 import io.covey.protocol.QoS;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Sessions whose queues have limits of their own. */
@@ -37,6 +38,7 @@ class QueueLimitsTest {
     }
 
     @Test
+    @Tag("gate")
     void theSessionsOwnNumberOfMessagesHolds() {
         subscribed("bridge", new QueueLimits(5, 0, 0));
         subscribed("client", QueueLimits.BUCKET_DEFAULTS);

@@ -12,6 +12,7 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.protocol.QoS;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -114,6 +115,7 @@ class ReservedClientIdsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {8, 200})
+    @Tag("gate")
     void aUserWithRandomIdsEvictsOnlyItsOwn(int idCharacters) {
         for (int i = 0; i < 2_000; i++) {
             visit(i + "-door", i % 2 == 0 ? "fleet" : "device" + i, 0, true);
@@ -129,6 +131,7 @@ class ReservedClientIdsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {50, 2_000})
+    @Tag("gate")
     void manyUsersWithRandomIdsStayWithinTheLimit(int users) {
         visitWithRandomIds(users, 24);
 

@@ -23,6 +23,7 @@ import io.covey.protocol.topic.Namespace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -81,6 +82,7 @@ class RecallsTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("gate")
     void aFleetLosesABroadcastInSlicesWithoutCopiesOfTheOthers(RecallScope scope) { // [broadcast cost]
         int devices = 5_000;
         IntStream.range(0, devices).forEach(i -> addDevice("d" + i, "all/+"));

@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Retained messages: kept by topic, found by filter. */
@@ -241,6 +242,7 @@ class RetainedTest {
     }
 
     @Test
+    @Tag("gate")
     void pagesStayTrueWhileTopicsComeAndGo() {
         RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(SEED);
         TreeMap<String, String> naive = new TreeMap<>(TopicOrder.LEVEL_BY_LEVEL);
@@ -324,6 +326,7 @@ class RetainedTest {
     }
 
     @Test
+    @Tag("gate")
     void aNameAfterAWildcardIsFoundWhileItsIndexIsBuiltAndTopicsChange() {
         Random random = new Random(SEED);
         Set<String> topics = new TreeSet<>(TopicOrder.LEVEL_BY_LEVEL);

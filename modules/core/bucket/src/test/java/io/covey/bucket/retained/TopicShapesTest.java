@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TopicShapesTest {
@@ -48,6 +49,7 @@ class TopicShapesTest {
     }
 
     @Test
+    @Tag("gate")
     void noMatchingTopicIsMissedAndTheShapesStaySmall() {
         for (int seed = 0; seed < 40; seed++) {
             Random random = new Random(seed);

@@ -34,6 +34,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -146,6 +147,7 @@ class LastConnectionsTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
+    @Tag("gate")
     void recordsEqualAModelThroughRestartsAndAChangeOfThePartitionCount(long seed) {
         Random random = new Random(seed);
         bucket.varyingDormancy(seed);
@@ -324,6 +326,7 @@ class LastConnectionsTest {
         "false, false, 10.20.%d.%d:54321, 64",
         "false, true, '[2001:db8:1234:5678:9abc:def0:%x:%x]:54321', 128"
     })
+    @Tag("gate")
     void anOfflineDeviceTakesLittleHeapAndIsChargedForIt(
             boolean persistent, boolean withCertificate, String address, long bytesMax) {
         int devices = 8_000;

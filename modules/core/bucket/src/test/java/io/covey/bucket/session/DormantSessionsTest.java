@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -112,6 +113,7 @@ class DormantSessionsTest {
     /** The filters have more wildcard patterns, and more sessions each, than are hashed. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
+    @Tag("gate")
     void dormantFiltersMatchAndRouteLikeAPlainList(long seed) {
         Random random = new Random(seed);
         Map<String, List<String>> filters = new HashMap<>();

@@ -9,6 +9,7 @@ import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.protocol.QoS;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,6 +51,7 @@ class FleetBacklogTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 10})
+    @Tag("gate")
     void aSpilledFleetTakesTheMemoryOfAnEmptyOne(int messages) {
         long empty = prepare();
         SpilledQueues.names(0, messages).forEach(this::commandAll);
@@ -63,6 +65,7 @@ class FleetBacklogTest {
     }
 
     @Test
+    @Tag("gate")
     void theRunsOfSeveralOwnersAreMergedWhenMemoryIsShort() {
         long empty = prepare();
         for (String text : SpilledQueues.names(0, 3)) {

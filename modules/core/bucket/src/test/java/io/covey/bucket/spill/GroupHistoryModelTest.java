@@ -34,6 +34,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -60,6 +61,7 @@ class GroupHistoryModelTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("gate")
     void aRewindDeliversItsCountInOrderBeforeTheBacklog(int seed) {
         Random random = new Random(seed);
         RandomSpills spills = new RandomSpills(random, bucket);

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -56,6 +57,7 @@ class TenantSharesTest {
     /** Messages leave only at the front, so the queue's length shows which of the published ones it has. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4})
+    @Tag("gate")
     void theChargesFollowSpillsLoadsEvictionsAndRestarts(int seed) {
         Random random = new Random(seed);
         TestBucket bucket = new TestBucket(new BucketLimits(1 << 20, 1 << 30, 1L << 40, 2)).varyingDormancy(seed);

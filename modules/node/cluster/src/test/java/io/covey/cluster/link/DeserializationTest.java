@@ -41,6 +41,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +50,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Data on the cluster ports cannot make a node create an object of a class outside the allow-list. */
 @Timeout(120)
+@Tag("slow")
 class DeserializationTest {
     private static final AtomicInteger CREATED = new AtomicInteger();
 

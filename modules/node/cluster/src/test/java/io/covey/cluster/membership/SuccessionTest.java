@@ -10,12 +10,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Which member leads when several die together. */
 @Timeout(180)
 @Timed
+@Tag("slow")
 class SuccessionTest {
     /** Hazelcast by itself looks after five seconds. */
     private static final long MILLIS_MAX = 4_000;

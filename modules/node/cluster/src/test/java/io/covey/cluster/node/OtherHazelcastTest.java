@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.hazelcast.core.HazelcastInstance;
 import io.covey.cluster.PlainMembers;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A node with another minor version of Hazelcast meets a cluster that runs: it ends, and says why and what to do. */
 @Timeout(180)
+@Tag("slow")
 class OtherHazelcastTest {
     /** Has Hazelcast take itself for another version, as its own tests do. */
     private static final String VERSION = "hazelcast.internal.override.version";

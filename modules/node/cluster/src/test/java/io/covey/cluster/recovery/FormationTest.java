@@ -24,12 +24,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 
 /** The first formation of a cluster, which is the only one. */
 @Timeout(180)
+@Tag("slow")
 class FormationTest {
     private final List<TestMember> members = new ArrayList<>();
 

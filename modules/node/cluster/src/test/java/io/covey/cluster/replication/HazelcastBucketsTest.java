@@ -39,11 +39,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Batches on three healthy members with one backup. A partition that a test leaves as it must not be is its own. */
 @Timeout(180)
+@Tag("slow")
 class HazelcastBucketsTest {
     private static TestCluster cluster;
 

@@ -30,6 +30,7 @@ import org.jose4j.jwk.JsonWebKeySet;
 import org.jose4j.jws.JsonWebSignature;
 import org.jose4j.jwt.JwtClaims;
 import org.jose4j.keys.HmacKey;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -438,6 +439,7 @@ class TokenLogInTest {
 
     @ParameterizedTest
     @CsvSource({"256, ES256", "384, ES384", "521, ES512"})
+    @Tag("slow")
     void eachOfSeveralCurveKeysVerifiesOnlyItsOwnSignatures(int size, String algorithm) throws Exception {
         List<KeyPair> pairs = List.of(pair("EC", size), pair("EC", size), pair("EC", size));
         try (TestLogIn logIn =

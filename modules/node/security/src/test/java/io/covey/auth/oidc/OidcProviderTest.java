@@ -32,6 +32,7 @@ import org.jose4j.keys.EllipticCurves;
 import org.jose4j.keys.HmacKey;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Verifies tokens against a provider that, like the Kubernetes API server, has no login and protects its keys. */
 @Timeout(60)
+@Tag("slow")
 class OidcProviderTest {
     @TempDir
     Path directory;

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -82,6 +83,7 @@ class PasswordFileTest {
     }
 
     @Test
+    @Tag("slow")
     void whatHasNoEndIsNotReadToItsEnd() {
         Path endless = Path.of("/dev/zero");
         assumeThat(endless).exists();

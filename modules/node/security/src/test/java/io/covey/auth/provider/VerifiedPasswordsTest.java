@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class VerifiedPasswordsTest {
@@ -91,6 +92,7 @@ class VerifiedPasswordsTest {
     }
 
     @Test
+    @Tag("slow")
     void newsIsBoundedAndWhoComesLaterGetsAllInParts() {
         VerifiedPasswordCache first = VerifiedPasswordCache.of(List.of(KEY), 4 * MANY);
         IntStream.range(0, MANY).forEach(i -> first.add(PASSWORD, "hash " + i));

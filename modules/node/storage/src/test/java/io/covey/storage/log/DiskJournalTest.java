@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -155,6 +156,7 @@ class DiskJournalTest {
     }
 
     @Test
+    @Tag("gate")
     void aFullDiskIsToldBeforeAndAfterItIsFullAndWhatWasAppliedIsWrittenOnceThereIsSpace() {
         disk.room(30_000);
         TestNode node = new TestNode(disk, 3, OS, 5);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** When the log is padded, and how recovery distinguishes padding and torn sectors from corruption. */
@@ -125,6 +126,7 @@ class PaddedLogTest {
     }
 
     @Test
+    @Tag("gate")
     void largeSyncsAreAppended() throws Exception {
         TestNode node = padded(new StorageSettings(Durability.FSYNC, 0, 8 << 20, 8 << 20, 600_000));
         node.remembers = false;
@@ -191,6 +193,7 @@ class PaddedLogTest {
     }
 
     @Test
+    @Tag("gate")
     void unsyncedSectorsInAnyOrderAreATornTail() throws Exception {
         TestNode node = padded(new StorageSettings(Durability.FSYNC, 0, 8 << 20, SEGMENT_BYTES, 600_000));
         syncedSteps(node, 30);

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -118,6 +119,7 @@ class QueueFilesTest {
         "delete, CURRENT, 0, 100",
         "delete, MANIFEST.*, 0, 45"
     })
+    @Tag("gate")
     void damageIsDetectedAndRepairedFromAPeer(String action, String pattern, int index, int readablePercent)
             throws IOException {
         fill(pattern.endsWith("sst") ? SMALL_CHUNK : LARGE_CHUNK);

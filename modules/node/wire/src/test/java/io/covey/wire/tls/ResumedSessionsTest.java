@@ -11,12 +11,14 @@ import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A client cannot outlive its certificate by resuming a TLS session, in which it presents none. */
+@Tag("slow")
 class ResumedSessionsTest {
     private enum Event {
         CLIENT_EXPIRES,

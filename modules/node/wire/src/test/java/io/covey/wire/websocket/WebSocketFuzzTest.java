@@ -32,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Mutated upgrades and frames: each connection goes on or ends, and leaves no memory behind. */
@@ -149,6 +150,7 @@ class WebSocketFuzzTest {
     }
 
     @Test
+    @Tag("slow")
     void frames() {
         byte[] upgrade = UPGRADE.getBytes(StandardCharsets.ISO_8859_1);
         byte[] end = frame(0x88, new byte[] {0x03, (byte) 0xE8});

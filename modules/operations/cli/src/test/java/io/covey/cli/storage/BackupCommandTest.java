@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ import picocli.CommandLine;
 
 /** {@code covey backup} against servers that misbehave, and what {@code covey restore} reports. */
 @Timeout(60)
+@Tag("slow")
 class BackupCommandTest {
     private static final String OK = "HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n";
     private static final String PART_0 = text(BackupFile.part(0, new Bucket(BucketLimits.DEFAULT)));

@@ -28,6 +28,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Who gets through to the management port, over real HTTP. Requests with a proxy's header stand for those of other machines. */
@@ -149,6 +150,7 @@ class AccessGuardTest {
     }
 
     @Test
+    @Tag("slow")
     void wrongCredentialsAreRefusedFromThisHostTooAndCounted() throws Exception {
         int port = listen(named, true);
 
@@ -334,6 +336,7 @@ class AccessGuardTest {
     }
 
     @Test
+    @Tag("slow")
     void aTokenSignsInUntilItIsRevoked() throws Exception {
         int port = listen(named, true, LocalTrust.AUTO);
         assertThat(ask(port, "POST /auth/token", "Authorization: Bearer wrong", DASHBOARD))
@@ -400,6 +403,7 @@ class AccessGuardTest {
     }
 
     @Test
+    @Tag("slow")
     void aStreamEndsWhenItsTokenIsNoLongerValid() throws Exception {
         assertThat(ask(listen(named, true), "GET /stream", ELSEWHERE, "Authorization: Bearer " + TOKEN))
                 .endsWith("expired or were revoked");

@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -100,6 +101,7 @@ class UserDeletionTest {
                 "POST /users/import?prune=true {'passwordFile':'user,password\\nbob,secret'}",
                 "POST /import {'users':[{'name':'ann','deleted':true}]}"
             })
+    @Tag("slow")
     void everyWayOfDeletingAUserDeletesItsData(String request) throws Exception {
         addAnn("auth.allow-anonymous=false");
         passesInUse.set(2);

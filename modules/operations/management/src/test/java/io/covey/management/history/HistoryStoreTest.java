@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -63,6 +64,7 @@ class HistoryStoreTest {
     }
 
     @Test
+    @Tag("slow")
     void moreThanAWeekOfSamplesHasABoundedSize() {
         long end = START + WEEK + DAY;
         for (long time = START; time <= end; time += 20) {

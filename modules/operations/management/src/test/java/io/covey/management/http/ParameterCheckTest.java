@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -92,6 +93,7 @@ class ParameterCheckTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"dryRun=true", "dryRun=TRUE", "dryRun", "dryRun=", "dryRun=1", "dryRun=false&dryRun=true"})
+    @Tag("slow")
     void noSpellingOfADryRunChangesAnything(String query) throws Exception {
         for (Operation operation : changes()) {
             String uri = operation.path + "?" + query + (operation.path.endsWith("/sessions") ? "&match=*" : "");

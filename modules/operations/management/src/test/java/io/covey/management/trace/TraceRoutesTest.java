@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Readers of traces: what they get, and that nothing is left when they go. */
 @Timeout(60)
+@Tag("slow")
 class TraceRoutesTest {
     private static final Message MESSAGE =
             new Message("a/\"b\"\n", new byte[] {1, 2}, QoS.AT_LEAST_ONCE, false, Properties.EMPTY, 5, Message.NEVER);
@@ -163,7 +164,6 @@ class TraceRoutesTest {
     }
 
     @Test
-    @Tag("slow")
     void aNodeThatIsNotAskedAnyMoreForgetsTheTrace() throws Exception {
         open();
 

@@ -25,9 +25,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class NodeBridgesTest {
     private static final Pattern EXPIRY =
             Pattern.compile("covey_certificate_expiry_seconds\\{listener=\"bridges\\.plant\"} (\\S+)");

@@ -18,12 +18,14 @@ import java.util.Map;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @NullMarked
 @Timeout(120)
+@Tag("slow")
 class KubernetesApiTest {
     private static final char[] PASSWORD = TestKeyStore.PASSWORD.toCharArray();
 

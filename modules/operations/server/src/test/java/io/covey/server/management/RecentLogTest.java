@@ -8,10 +8,12 @@ import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import java.net.ConnectException;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 
 @NullMarked
+@Tag("slow")
 class RecentLogTest {
     private final LoggerContext context = new LoggerContext();
 

@@ -9,7 +9,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The fixtures of one release or development build: a directory that is named after its version. */
@@ -52,8 +51,7 @@ public record Release(String version) {
     }
 
     public static Release latest() throws IOException {
-        List<Release> sample = oldestAndLatest(all());
-        return sample.get(sample.size() - 1);
+        return latestOf(all());
     }
 
     /** Returns the releases that must have this fixture, whether or not the file exists. */
@@ -68,23 +66,18 @@ public record Release(String version) {
     }
 
     /**
-     * Returns the releases whose fixture a test with the tag {@code sampled} opens. The gate opens the oldest and the
-     * latest releases that have it, and the suite {@code search} opens all, including development builds.
+     * Returns the releases whose fixture a test with the tag {@code sampled} opens. The gate opens the latest, and the
+     * suite {@code search} opens all, including development builds.
      */
     public static List<Release> sampleWith(String fixture) throws IOException {
-        return Boolean.getBoolean("covey.sample") ? oldestAndLatest(with(fixture)) : with(fixture);
+        return Boolean.getBoolean("covey.sample") ? List.of(latestOf(with(fixture))) : with(fixture);
     }
 
-    /** Returns the oldest release and the latest two, because the latest may have the sources of this build. */
-    static List<Release> oldestAndLatest(List<Release> builds) {
-        List<Release> releases = builds.stream()
+    static Release latestOf(List<Release> builds) {
+        return builds.stream()
                 .filter(build -> !build.version().startsWith("dev-"))
-                .sorted(Comparator.comparing(release -> ModuleDescriptor.Version.parse(release.version())))
-                .toList();
-        return IntStream.range(0, releases.size())
-                .filter(index -> index == 0 || index >= releases.size() - 2)
-                .mapToObj(releases::get)
-                .toList();
+                .max(Comparator.comparing(release -> ModuleDescriptor.Version.parse(release.version())))
+                .orElseThrow();
     }
 
     /** Returns the rows of one kind in {@code clients.tsv}, which describes every one-node, three-node and backup fixture. */

@@ -30,12 +30,12 @@ class ReleaseFixturesTest {
     }
 
     @Test
-    void theSampleHasTheOldestAndTheLatestReleases() {
+    void theLatestReleaseHasTheHighestVersion() {
         List<Release> builds = Stream.of("0.1.0", "0.10.0", "0.2.0", "0.9.0", "dev-9183d44")
                 .map(Release::new)
                 .toList();
 
-        assertThat(Release.oldestAndLatest(builds)).map(Release::version).containsExactly("0.1.0", "0.9.0", "0.10.0");
+        assertThat(Release.latestOf(builds).version()).isEqualTo("0.10.0");
     }
 
     @Test

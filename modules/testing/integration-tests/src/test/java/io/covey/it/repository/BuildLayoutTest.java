@@ -41,7 +41,7 @@ class BuildLayoutTest {
 
     @Test
     void everySuiteRunsInTheWorkflowsAndIsDocumented() throws IOException {
-        String[] suites = find("<suite.tags>(.*?)<", read("pom.xml")).get(0).split("\\|");
+        String[] suites = ("slow|" + find("<suite.tags>(.*?)<", read("pom.xml")).get(0)).split("\\|");
         String matrix =
                 find("default: (.*)", read(".github/workflows/suites.yml")).get(0);
 

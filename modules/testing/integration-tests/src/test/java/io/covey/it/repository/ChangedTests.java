@@ -28,9 +28,12 @@ import java.util.stream.Stream;
  */
 final class ChangedTests {
     static final String RULES = ".ci/changed.rules";
+    static final String GATE = ".ci/gate.list";
+    static final String INTEGRATION_TESTS = "modules/testing/integration-tests/src/test/java/";
 
     private static final String TESTS = "/src/test/java/";
-    private static final Pattern TAG = Pattern.compile("(?m)^ *@(?:Tag\\(\"(\\w+)\"\\)|Timed\\b)");
+    private static final String SLOW = "slow";
+    private static final Pattern TAG = Pattern.compile("(?m)^( *)@(?:Tag\\(\"(\\w+)\"\\)|Timed\\b)");
     private static final Pattern TYPE_NAME = Pattern.compile("\\b[A-Z]\\w+");
     private static final Pattern COMMENT = Pattern.compile("(?ms)^ *(//[^\n]*|/\\*.*?\\*/)");
 
@@ -55,10 +58,15 @@ final class ChangedTests {
 
     private final List<Source> sources = new ArrayList<>();
     private final List<Rule> rules = new ArrayList<>();
+    private final Map<String, String> suiteByTag =
+            new HashMap<>(Map.of("sampled", "search", "timed", "timing", SLOW, SLOW));
+    private final List<Pattern> gate;
 
     ChangedTests(Path root) throws IOException {
         String pom = Files.readString(root.resolve("pom.xml"));
-        Map<String, String> suiteByTag = new HashMap<>(Map.of("sampled", "search", "timed", "timing"));
+        gate = words(withoutComments(root.resolve(GATE)))
+                .map(glob -> Pattern.compile(INTEGRATION_TESTS + glob.replace("*", "\\w*")))
+                .toList();
         values(pom, "suite.tags").flatMap(tags -> Stream.of(tags.split("\\|"))).forEach(s -> suiteByTag.put(s, s));
         for (String module : values(pom, "module").toList()) {
             Path tests = root.resolve(module + TESTS);
@@ -66,12 +74,11 @@ final class ChangedTests {
                 for (Path file : files.filter(f -> f.toString().endsWith(".java"))
                         .sorted()
                         .toList()) {
-                    sources.add(source(root.relativize(file).toString(), Files.readString(file), suiteByTag));
+                    sources.add(source(root.relativize(file).toString(), Files.readString(file)));
                 }
             }
         }
-        String text = Files.readString(root.resolve(RULES)).replaceAll("(?m)^#.*", "");
-        for (String rule : text.strip().split("\n\\s*\n")) {
+        for (String rule : withoutComments(root.resolve(RULES)).strip().split("\n\\s*\n")) {
             String[] sides = rule.split("->", -1);
             if (sides.length != 2) {
                 throw new IllegalArgumentException(RULES + ": expected PATH... -> CLASS..., but found: " + rule);
@@ -100,6 +107,15 @@ final class ChangedTests {
         return rules;
     }
 
+    /** Returns a pattern for the paths of each entry in the gate's list. */
+    List<Pattern> gate() {
+        return gate;
+    }
+
+    boolean isInGate(String path) {
+        return gate.stream().anyMatch(entry -> entry.matcher(path).matches());
+    }
+
     List<Source> slowClasses() {
         return sources.stream().filter(source -> !source.suites().isEmpty()).toList();
     }
@@ -115,6 +131,12 @@ final class ChangedTests {
                     .ifPresent(path -> slow.stream()
                             .filter(test -> rule.classes().stream().anyMatch(test::isNamed))
                             .forEach(test -> reasons.putIfAbsent(test.path(), "a rule for " + shorten(path))));
+        }
+        for (Source test : slow) {
+            changed.stream()
+                    .filter(path -> test.suites().contains(SLOW) && path.startsWith(test.module() + "/src/main/"))
+                    .findFirst()
+                    .ifPresent(path -> reasons.putIfAbsent(test.path(), "in the module of " + shorten(path)));
         }
         for (Source source : sources) {
             if (changed.contains(source.path())) {
@@ -148,18 +170,28 @@ final class ChangedTests {
         return users;
     }
 
-    private static Source source(String path, String text, Map<String, String> suiteByTag) {
+    private Source source(String path, String text) {
         String code = COMMENT.matcher(text).replaceAll("");
         Set<String> suites = new TreeSet<>();
-        TAG.matcher(code)
-                .results()
-                .map(tag -> tag.group(1) == null ? "timed" : tag.group(1))
-                .filter(suiteByTag::containsKey)
-                .forEach(tag -> suites.add(suiteByTag.get(tag)));
+        boolean isWhollyInASuite = false;
+        for (MatchResult annotation : TAG.matcher(code).results().toList()) {
+            String tag = annotation.group(2) == null ? "timed" : annotation.group(2);
+            if (suiteByTag.containsKey(tag)) {
+                suites.add(suiteByTag.get(tag));
+                isWhollyInASuite |= annotation.group(1).isEmpty() && tag.equals(suiteByTag.get(tag));
+            }
+        }
+        if (path.startsWith(INTEGRATION_TESTS) && path.endsWith("Test.java") && !isWhollyInASuite && !isInGate(path)) {
+            suites.add(SLOW);
+        }
         return new Source(
                 path,
                 suites,
                 TYPE_NAME.matcher(code).results().map(MatchResult::group).collect(toSet()));
+    }
+
+    private static String withoutComments(Path file) throws IOException {
+        return Files.readString(file).replaceAll("(?m)^#.*", "");
     }
 
     private static String shorten(String path) {

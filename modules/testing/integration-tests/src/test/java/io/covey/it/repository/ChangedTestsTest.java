@@ -82,6 +82,45 @@ class ChangedTestsTest {
                 .doesNotContainKey("io.covey.it.NodeKilledTest");
     }
 
+    @Test
+    void aTestOutsideTheGateIsSelectedWithTheCodeThatItTests() {
+        assertThat(select("modules/node/cluster/src/main/java/io/covey/grid/HazelcastClock.java"))
+                .containsEntry("io.covey.cluster.recovery.RestoreTest", "in the module of grid/HazelcastClock.java");
+        assertThat(select("helm/covey/values.yaml")).containsKey("io.covey.helm.ChartTest");
+        assertThat(select(INTEGRATION_TESTS + "java/io/covey/it/BridgeStoryTest.java"))
+                .isEmpty();
+    }
+
+    @Test
+    void everyEntryOfTheGateNamesAClass() throws IOException {
+        List<String> sources = integrationTests();
+
+        assertThat(tests.gate())
+                .isNotEmpty()
+                .filteredOn(entry -> sources.stream().noneMatch(entry.asMatchPredicate()))
+                .as("entries of %s that match no file", ChangedTests.GATE)
+                .isEmpty();
+    }
+
+    @Test
+    void theGateRunsWhatMvnVerifyRunsAndHidesNoSlowTest() throws IOException {
+        for (String source : integrationTests()) {
+            // The suite slow skips the classes of the list, and the gate runs no others.
+            String forbidden = tests.isInGate(source) ? "slow" : "smoke|gate";
+            assertThat(Files.readAllLines(ROOT.resolve(source)))
+                    .as("tags of %s, which do not agree with %s", source, ChangedTests.GATE)
+                    .noneMatch(line -> line.strip().matches(".Tag\\(.(" + forbidden + ").\\)"));
+        }
+    }
+
+    private static List<String> integrationTests() throws IOException {
+        try (Stream<Path> files = Files.walk(ROOT.resolve(ChangedTests.INTEGRATION_TESTS))) {
+            return files.map(file -> ROOT.relativize(file).toString())
+                    .filter(file -> file.endsWith("Test.java"))
+                    .toList();
+        }
+    }
+
     private Map<String, String> select(String path) {
         Map<String, String> reasons = new TreeMap<>();
         tests.select(List.of(path)).forEach((test, reason) -> reasons.put(test.className(), reason));

@@ -20,8 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("smoke")
 @BesideOthers
 class TestTagsTest {
-    /** The tags that name no suite. Only RouteIntakeTest reads {@code joining}, to choose its fixture. */
-    private static final String OTHER_TAGS = "slow|smoke|sampled|timed|beside-others|joining";
+    /** The tags that are not in {@code suite.tags}. Only RouteIntakeTest reads {@code joining}, to choose its fixture. */
+    private static final String OTHER_TAGS = "gate|slow|smoke|sampled|timed|beside-others|joining";
 
     private static final Pattern TAG = Pattern.compile("@(?:org\\.junit\\.jupiter\\.api\\.|Arch)?Tag\\(([^)]*)\\)");
 

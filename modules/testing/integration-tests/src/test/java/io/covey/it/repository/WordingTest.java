@@ -12,11 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Keeps paraphrases of technical terms out of the documentation and the main Java code. */
-@Tag("smoke")
 @BesideOthers
 class WordingTest {
     private static final int README_WORDS_MAX = 1_300;

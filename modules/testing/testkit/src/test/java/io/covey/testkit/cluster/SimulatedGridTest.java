@@ -15,6 +15,7 @@ import io.covey.testkit.time.SimulatedNetwork;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SimulatedGridTest {
@@ -35,6 +36,7 @@ class SimulatedGridTest {
     }
 
     @Test
+    @Tag("slow")
     void theClusterRecoversAfterAllMembersLeftItToMerge() {
         hosts.form(HOSTS);
         ClientPopulation clients =
