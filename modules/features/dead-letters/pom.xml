@@ -20,4 +20,33 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <!-- A build that skips test compilation does not have to build the testkit. -->
+      <id>testkit</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.covey</groupId>
+          <artifactId>covey-testkit</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.covey</groupId>
+          <artifactId>covey-storage</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.covey</groupId>
+          <artifactId>covey-observability</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -203,7 +203,7 @@ final class OutboxDelivery {
         Message message = store.letter().message();
         LocalTenant tenant = tenants.of(message.topic());
         boolean keeps = (tenant == null || !tenant.isDeleted())
-                && state.deadLetterBudget().keepsBacklog(store.from().name(), message.publishedAtMillis());
+                && state.deadLetterBudget().keepsBacklog(store.from().name());
         return keeps ? Long.MAX_VALUE : 0;
     }
 

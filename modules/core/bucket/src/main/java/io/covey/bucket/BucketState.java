@@ -395,7 +395,7 @@ public final class BucketState {
             case START_REWIND -> groups.declarations().rewind((DeclarationCommand.StartRewind) command, nowMillis);
             case COUNT_HISTORY -> groups.declarations().count((DeclarationCommand.CountHistory) command, nowMillis);
             case MEASURE_RECEIVERS -> probe.measure((SpaceCommand.MeasureReceivers) command, nowMillis);
-            case MEASURE_GROUP -> probe.measure((SpaceCommand.MeasureGroup) command);
+            case MEASURE_GROUP -> probe.measure((SpaceCommand.MeasureGroup) command, nowMillis);
             case EVICT_QUEUES -> eviction.evict((SpaceCommand.EvictQueues) command);
             case EVICT_MESSAGES ->
                 new Result.MessagesDropped(formerEviction.free(((MaintenanceCommand.EvictMessages) command).bytes()));

@@ -71,6 +71,11 @@ class ConnectionModelTest {
                 }
 
                 @Override
+                public void unacknowledged(long sequence, String reason) {
+                    acknowledged(sequence);
+                }
+
+                @Override
                 public void acknowledged(long sequence) {
                     assertThat(persistent).isTrue();
                     broker.acknowledged(sequence);

@@ -4,7 +4,10 @@ import io.covey.broker.Node;
 import io.covey.broker.sink.SinkPort;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.deadletter.DeadLetterBudget;
+import io.covey.bucket.publish.SinkQueues;
 import io.covey.deadletter.DeadLetterQueueId.Owner;
+import io.covey.protocol.topic.Namespace;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -39,7 +42,6 @@ public final class ClientDeadLetters implements DeadLetterBudget {
     private @Nullable Node node;
     private long polls;
     private volatile boolean stored;
-    private volatile BacklogBudget backlogs = BacklogBudget.EMPTY;
     private volatile DenialBudget denials = DenialBudget.EMPTY;
     private volatile List<Usage> usage = List.of();
 
@@ -75,9 +77,9 @@ public final class ClientDeadLetters implements DeadLetterBudget {
     }
 
     @Override
-    public boolean keepsBacklog(String filter, long publishedAtMillis) {
+    public boolean keepsBacklog(String filter) {
         stored = true;
-        return keepsBacklogs && backlogs.keeps(filter, publishedAtMillis);
+        return keepsBacklogs;
     }
 
     /** Returns the owners that had dead letters at the last poll. */
@@ -88,10 +90,6 @@ public final class ClientDeadLetters implements DeadLetterBudget {
     /** Evaluates the last listings of the partitions, and requests the next. Does not block. */
     public synchronized void poll() {
         Node current = node;
-        if (current != null && current.state().serving()) {
-            backlogs = backlogs.after(
-                    listings.values(), monitor.reserve(), current.operatorLoop().clusterMillis());
-        }
         denials = DenialBudget.of(listings.values(), monitor.reserve());
         long before = bytesOf(Owner.INVALID);
         usage = Stream.of(
@@ -139,14 +137,35 @@ public final class ClientDeadLetters implements DeadLetterBudget {
                 }
             }
         }
+        boolean atQueueLimit = listings.values().stream().anyMatch(listing -> isAtQueueLimit(listing, owner));
+        if (owner == Owner.BACKLOGS) { // these messages were already stored, so their size has no limit
+            return new Usage(owner, letters, bytes, atQueueLimit);
+        }
         if (letters == 0 && bytesOf(owner) == 0) {
             return new Usage(owner, 0, 0, false);
         }
         // Floods of invalid messages are rejected from half of the limit.
         monitor.configure(owner, Map.of(name, Math.max(1, monitor.reserve() / (owner == Owner.INVALID ? 2 : 1))));
         boolean full = monitor.measure(owner, name, bytes)
-                || (owner == Owner.BACKLOGS && backlogs.isAtQueueLimit())
+                || atQueueLimit
                 || (owner == Owner.DENIED && denials.isFull(tenantQuotas, monitor.reserve()));
         return new Usage(owner, letters, bytes, full);
+    }
+
+    /** Returns whether a partition creates no further queue of this owner for some tenant. */
+    static boolean isAtQueueLimit(List<Result.SinkQueueList.Queue> listing, Owner owner) {
+        Map<String, Integer> byTenant = new HashMap<>();
+        int all = 0;
+        for (Result.SinkQueueList.Queue queue : listing) {
+            DeadLetterQueueId id = DeadLetterQueueId.ofClientId(queue.id());
+            if (id != null
+                    && id.owner() == owner
+                    && queue.messages() > 0
+                    && !SinkQueues.admitsBacklogQueue(
+                            byTenant.merge(Namespace.tenantOf(id.name()), 1, Integer::sum), ++all)) {
+                return true;
+            }
+        }
+        return false;
     }
 }

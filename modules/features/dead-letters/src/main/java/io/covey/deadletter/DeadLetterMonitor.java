@@ -72,8 +72,8 @@ public final class DeadLetterMonitor {
                     now.queue,
                     bytes,
                     now.bytesMax,
-                    owner == Owner.BACKLOGS || owner == Owner.DENIED ? "" : now.queue,
-                    owner == Owner.BRIDGES || owner == Owner.INVALID || owner == Owner.BACKLOGS || owner == Owner.DENIED
+                    owner == Owner.DENIED ? "" : now.queue,
+                    owner == Owner.BRIDGES || owner == Owner.INVALID || owner == Owner.DENIED
                             ? "storage.max-size"
                             : now.queue + ".dead-letter-bytes");
         }

@@ -2,7 +2,6 @@ package io.covey.deadletter;
 
 import io.covey.bucket.command.Result;
 import io.covey.bucket.deadletter.DeniedQueue;
-import io.covey.bucket.publish.SinkQueues;
 import io.covey.protocol.topic.Namespace;
 import java.util.Collection;
 import java.util.HashMap;
@@ -15,7 +14,7 @@ import java.util.Map;
  * always finds some. The users of a tenant divide a part of the space in the same way. Immutable.
  */
 public final class DenialBudget {
-    static final DenialBudget EMPTY = new DenialBudget(0, Map.of(), Map.of(), false);
+    static final DenialBudget EMPTY = new DenialBudget(0, Map.of(), Map.of());
 
     private static final int USER_DIVISOR = 64;
 
@@ -25,24 +24,18 @@ public final class DenialBudget {
     private final long usedBytes;
     private final Map<String, Long> usedByTenant;
     private final Map<String, Long> largestByTenant;
-    private final boolean atQueueLimit;
 
-    private DenialBudget(
-            long usedBytes, Map<String, Long> usedByTenant, Map<String, Long> largestByTenant, boolean atQueueLimit) {
+    private DenialBudget(long usedBytes, Map<String, Long> usedByTenant, Map<String, Long> largestByTenant) {
         this.usedBytes = usedBytes;
         this.usedByTenant = usedByTenant;
         this.largestByTenant = largestByTenant;
-        this.atQueueLimit = atQueueLimit;
     }
 
     /** Returns the budget after a measurement, which has one listing per partition. */
     public static DenialBudget of(Collection<List<Result.SinkQueueList.Queue>> listings, long spaceBytes) {
         Map<String, Long> used = new HashMap<>();
         Map<String, Long> largest = new HashMap<>();
-        boolean noQueueLeft = false;
         for (List<Result.SinkQueueList.Queue> listing : listings) {
-            Map<String, Integer> queues = new HashMap<>();
-            int all = 0;
             for (Result.SinkQueueList.Queue queue : listing) {
                 String user = DeniedQueue.userOf(queue.id());
                 if (user != null && queue.messages() > 0) {
@@ -50,12 +43,11 @@ public final class DenialBudget {
                     // Wills and delayed messages may exceed a share, which must not reduce those of the others.
                     used.merge(tenant, Math.min(queue.bytes(), spaceBytes / USER_DIVISOR), Long::sum);
                     largest.merge(tenant, queue.bytes(), Math::max);
-                    noQueueLeft |= !SinkQueues.admitsBacklogQueue(queues.merge(tenant, 1, Integer::sum), ++all);
                 }
             }
         }
         return new DenialBudget(
-                used.values().stream().mapToLong(Long::longValue).sum(), used, largest, noQueueLeft);
+                used.values().stream().mapToLong(Long::longValue).sum(), used, largest);
     }
 
     /** Returns the share of a user of this tenant, or of the global namespace for the empty string. */
@@ -69,16 +61,14 @@ public final class DenialBudget {
     }
 
     /**
-     * Returns whether a user has nearly no space left, or a partition creates no more queues.
+     * Returns whether a user has nearly no space left.
      *
      * @param quotas the quota of queued bytes by tenant, for those that have one
      */
     public boolean isFull(Map<String, Long> quotas, long spaceBytes) {
-        return atQueueLimit
-                || largestByTenant.entrySet().stream().anyMatch(largest -> {
-                    long share =
-                            share(largest.getKey(), quotas.getOrDefault(largest.getKey(), Long.MAX_VALUE), spaceBytes);
-                    return largest.getValue() >= share - share / 8;
-                });
+        return largestByTenant.entrySet().stream().anyMatch(largest -> {
+            long share = share(largest.getKey(), quotas.getOrDefault(largest.getKey(), Long.MAX_VALUE), spaceBytes);
+            return largest.getValue() >= share - share / 8;
+        });
     }
 }

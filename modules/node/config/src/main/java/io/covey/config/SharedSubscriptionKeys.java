@@ -24,7 +24,7 @@ public final class SharedSubscriptionKeys {
     public static final Key<String> ABANDONED_BACKLOG = KEYS.define("mqtt.shared.abandoned-backlog")
             .describe(
                     "action on the messages of an undeclared group when its last member leaves, and on"
-                            + " interrupted QoS 2 jobs of groups without max-deliveries; dead-letter: keep them for the operator; drop: discard them")
+                            + " rejected and interrupted jobs of groups without max-deliveries; dead-letter: keep them for the operator; drop: discard them")
             .choice("dead-letter", List.of("dead-letter", "drop"));
 
     public static final Key<Duration> STALL_TIMEOUT = KEYS.define("mqtt.shared.stall-timeout")

@@ -18,8 +18,8 @@ final class DeliveryLog {
     synchronized void joinedAtQos0(String clientId, String filter) {
         if (atQos0.tryAcquire(System.nanoTime())) {
             LOG.warn(
-                    "a member of a declared group has subscribed at QoS 0, so messages that it does not process are"
-                            + " lost; client={} group={} suppressed={}. Subscribe at QoS 1",
+                    "a member of a declared group has subscribed at QoS 0, so it receives none of the group's QoS 1"
+                            + " and 2 messages; client={} group={} suppressed={}. Subscribe at QoS 1",
                     ClientLog.quoted(clientId),
                     ClientLog.quoted(filter),
                     atQos0.takeSuppressed());

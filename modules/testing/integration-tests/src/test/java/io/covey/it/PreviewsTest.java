@@ -313,16 +313,16 @@ class PreviewsTest {
     }
 
     @Test
-    void rejectedJobsOfAGroupWithoutDeadLettersAreCountedAsDropped() throws Exception {
+    void rejectedJobsOfAGroupWithoutMaxDeliveriesAreKept() throws Exception {
         covey(0, one, "groups declare pj --filter pj");
 
         rejectJobs("pj", 10);
 
         Waiting.untilDone(
-                "the drops are counted",
-                () -> assertThat(new JsonObject(other.get("/api/v1/subscriptions/drops")).encode())
-                        .containsPattern("\\$share/pj/pj[^}]*\"dropped\":10}"));
-        assertThat(one.log()).contains("reason=member_rejected");
+                "the dead letters are listed",
+                () -> assertThat(new JsonObject(other.get("/api/v1/dead-letters")).encode())
+                        .containsPattern("backlogs.\\$share/pj/pj[^}]*\"deadLetters\":10\\b"));
+        assertThat(one.log()).doesNotContain("reason=member_rejected");
         covey(0, one, "groups delete pj --force");
     }
 

@@ -1,5 +1,6 @@
 package io.covey.broker.capacity;
 
+import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.protocol.topic.Namespace;
@@ -17,8 +18,12 @@ record Blocker(QueueName queue, String limit) {
     /** Describes the cause. A client of a tenant learns only the names within that tenant [tenant isolation]. */
     String describeTo(String publisher) {
         String tenant = Namespace.tenantOf(publisher);
+        String lettersOf = queue.group() ? null : GroupDeclaration.groupOfDeadLetters(queue.name());
         String subject;
-        if (tenant.isEmpty()) {
+        if (lettersOf != null && (tenant.isEmpty() || tenant.equals(Namespace.tenantOf(lettersOf)))) {
+            subject = "the dead-letter queue of the group '"
+                    + (tenant.isEmpty() ? lettersOf : Namespace.local(lettersOf)) + "'";
+        } else if (tenant.isEmpty()) {
             subject = subject(queue.printable());
         } else if (tenant.equals(Namespace.tenantOf(queue.name()))) {
             subject = subject(Namespace.local(queue.printable()));

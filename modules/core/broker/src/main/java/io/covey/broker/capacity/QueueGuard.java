@@ -14,6 +14,7 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SpaceCommand;
 import io.covey.bucket.model.DropReport.Cause;
+import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QuotaReason;
@@ -157,9 +158,7 @@ public final class QueueGuard implements PublishFeatures.Capacity {
         RouteCache.Destinations to = routes.destinations(message.topic(), above0);
         List<Query> queries = new ArrayList<>(1);
         for (int partition : to.appends().sessionPartitions()) {
-            if (watching
-                    || shortages.all().stream()
-                            .anyMatch(each -> each.partitions().get(partition))) {
+            if (watching || isShort(partition)) {
                 queries.add(new Query(
                         partition,
                         new SpaceCommand.MeasureReceivers(message.topic(), message.qos(), publication.publisher)));
@@ -167,9 +166,19 @@ public final class QueueGuard implements PublishFeatures.Capacity {
         }
         for (int i = 0; above0 && i < to.shared().size(); i++) {
             String filter = to.shared().get(i).filter();
-            queries.add(new Query(lanes.partitionOfShared(filter), new SpaceCommand.MeasureGroup(filter)));
+            Query home = new Query(lanes.partitionOfShared(filter), new SpaceCommand.MeasureGroup(filter));
+            queries.add(home);
+            // Dead letters are never dropped, so they block their group's topics like its queue.
+            int letters = lanes.partitionOfClient(GroupDeclaration.backlogQueue(filter));
+            if (letters != home.partition && isShort(letters)) {
+                queries.add(new Query(letters, home.command));
+            }
         }
         return queries;
+    }
+
+    private boolean isShort(int partition) {
+        return shortages.all().stream().anyMatch(each -> each.partitions().get(partition));
     }
 
     private Measurement measure(Query query) {

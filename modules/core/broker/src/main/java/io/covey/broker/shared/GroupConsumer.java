@@ -4,6 +4,7 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.loan.GroupDeadLetter;
 import io.covey.bucket.loan.LoanReport;
 import io.covey.bucket.model.DeliveryWait;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.GroupLayout;
 import io.covey.bucket.model.QueueName;
@@ -106,8 +107,16 @@ final class GroupConsumer {
 
     /** Applies the options of a repeated SUBSCRIBE to the messages that are not sent yet [MQTT-3.8.4-3]. */
     void replace(Subscription next) {
+        boolean wasAtMostOnce = isAtMostOnce();
         subscription = next;
         subscriptionIds = LocalSubscriptions.idsOf(next);
+        if (isAtMostOnce() != wasAtMostOnce) {
+            forEachFeed(this::recall); // a declared group must get its prefetched jobs back
+        }
+    }
+
+    private boolean isAtMostOnce() {
+        return subscription.qos() == QoS.AT_MOST_ONCE && shard.status.hasFormat(FormatVersion.KEPT_JOBS);
     }
 
     boolean isSubscribed() {
@@ -124,7 +133,9 @@ final class GroupConsumer {
     }
 
     int flags(LoanFeed feed) {
-        return throttled.isStarved(feed) ? flags | LoanReport.STARVED : flags;
+        return flags
+                | (throttled.isStarved(feed) ? LoanReport.STARVED : 0)
+                | (isAtMostOnce() ? LoanReport.AT_MOST_ONCE : 0);
     }
 
     private boolean has(int flag) {
@@ -268,7 +279,9 @@ final class GroupConsumer {
             release(message);
             handled++;
             stalls.completed(loans.ticks);
-            if (rejected && retries != null && retries.hasDeadLetters()) {
+            if (rejected
+                    && (shard.status.hasFormat(FormatVersion.KEPT_JOBS)
+                            || (retries != null && retries.hasDeadLetters()))) {
                 message.feed.fail(
                         message, new LoanReport.Failure(message.sequence, GroupDeadLetter.Cause.REJECTED, false));
                 message.feed.report(true);

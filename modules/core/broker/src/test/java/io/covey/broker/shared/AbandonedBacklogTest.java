@@ -34,7 +34,7 @@ class AbandonedBacklogTest implements DeadLetterBudget {
     private boolean keeps = true;
 
     @Override
-    public boolean keepsBacklog(String filter, long publishedAtMillis) {
+    public boolean keepsBacklog(String filter) {
         return keeps;
     }
 

@@ -240,7 +240,7 @@ class GroupOwnerTest {
         worker.acknowledges = false;
         cluster.nodes.values().iterator().next().node.state().setDeadLetterBudget(new DeadLetterBudget() {
             @Override
-            public boolean keepsBacklog(String filter, long publishedAtMillis) {
+            public boolean keepsBacklog(String filter) {
                 return true;
             }
         });

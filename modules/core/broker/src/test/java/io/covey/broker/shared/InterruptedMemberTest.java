@@ -37,7 +37,7 @@ class InterruptedMemberTest implements DeadLetterBudget {
     private boolean keeps = true;
 
     @Override
-    public boolean keepsBacklog(String filter, long publishedAtMillis) {
+    public boolean keepsBacklog(String filter) {
         return keeps;
     }
 

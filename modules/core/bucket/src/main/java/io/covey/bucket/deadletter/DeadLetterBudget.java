@@ -24,8 +24,8 @@ public interface DeadLetterBudget {
         return Long.MAX_VALUE;
     }
 
-    /** Returns whether an interrupted job, or a message of a group whose last member has left, becomes a dead letter, or is dropped. */
-    default boolean keepsBacklog(String filter, long publishedAtMillis) {
+    /** Returns whether an interrupted or rejected job, or a message of a group whose last member has left, becomes a dead letter, or is dropped. */
+    default boolean keepsBacklog(String filter) {
         return false;
     }
 }

@@ -8,6 +8,7 @@ import io.covey.bucket.loan.LoanReport;
 import io.covey.bucket.loan.LoanTag;
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration.Retries;
 import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.bucket.queue.QueuedMessage;
@@ -72,6 +73,8 @@ final class FailedLoans {
             queue.waiting().drop(before);
         } else if (failure.cause() != Cause.REJECTED && keepsInterrupted()) { // the declaration has changed
             keepInterrupted(holder, loan);
+        } else if (keepsJobs()) {
+            store(holder, loan, tag, Cause.DECLINED, 0, false);
         } else { // the declaration has changed since the member got the message
             String reason = failure.cause() == Cause.REJECTED
                     ? DeliveryOutcome.REJECTED
@@ -101,6 +104,10 @@ final class FailedLoans {
         return context.memory().hasFormat(ReplayedFormat.INTERRUPTED_JOBS);
     }
 
+    private boolean keepsJobs() {
+        return context.memory().hasFormat(FormatVersion.KEPT_JOBS);
+    }
+
     private void keepInterrupted(LoanHolder holder, Loan loan) {
         store(holder, loan, Loan.tagOf(loan.entry()), Cause.INTERRUPTED, 0, false);
     }
@@ -118,7 +125,10 @@ final class FailedLoans {
         queue.waiting().drop(entry);
     }
 
-    /** Handles a full dead-letter queue. The message goes to the end of the group's queue, where it delays no other. */
+    /**
+     * Handles a full dead-letter queue. The message goes to the end of the group's queue, where it delays no other, or
+     * to the queue of backlogs if no other member may get it.
+     */
     void declined(LoanHolder holder, Loan loan, OutboxEffect.StoreDeadLetter effect) {
         GroupDeadLetter letter = effect.letter();
         QueuedMessage entry = Loan.entryOf(new RefCountedMessage(letter.message()), letter.tag());
@@ -127,6 +137,20 @@ final class FailedLoans {
             queue.dropRecalled(entry);
         } else if (effect.repeatable()) {
             queue.waiting().putLast(queue.waiting().markSent(entry));
+        } else if (!effect.isOfBacklog() && keepsJobs()) {
+            loan.entry = entry;
+            store(
+                    holder,
+                    loan,
+                    letter.tag(),
+                    letter.cause().isRejection() ? Cause.DECLINED : Cause.INTERRUPTED,
+                    0,
+                    false);
+            return;
+        } else if (letter.cause() == Cause.DECLINED) {
+            queue.waiting().recordOutcome(holder.clientId(), letter.message(), DeliveryOutcome.REJECTED);
+            queue.waiting().drop(queue.waiting().markSent(entry));
+            context.reportRejected(effect);
         } else {
             DropReport.Cause cause =
                     effect.isOfBacklog() ? DropReport.Cause.MEMBER_LOST : DropReport.Cause.DEAD_LETTERS_FULL;

@@ -5,6 +5,7 @@ import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.history.Histories;
 import io.covey.bucket.loan.GroupDeadLetter;
 import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.outbox.Outbox;
 import io.covey.bucket.queue.SpillIndex;
@@ -53,5 +54,11 @@ record GroupContext(
     /** Sends a letter without a loan to the queue of backlogs, and returns the outbox number. */
     long abandon(QueueName from, GroupDeadLetter letter) {
         return outbox.addBounded(new OutboxEffect.StoreDeadLetter(from, letter, 0, false));
+    }
+
+    /** Reports a message that a member has rejected, and that is not kept as a dead letter. */
+    void reportRejected(OutboxEffect.StoreDeadLetter declined) {
+        Message message = declined.letter().message();
+        memory.drops().record(DropReport.of(declined.from().name(), DropReport.Cause.MEMBER_REJECTED, 0, message));
     }
 }

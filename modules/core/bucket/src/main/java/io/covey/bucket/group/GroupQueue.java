@@ -169,7 +169,11 @@ final class GroupQueue implements GroupBacklog.Owner {
         if (next != null) {
             setPolicy(next.policy());
         }
-        loans.holders.all().forEach(holder -> holder.retries = retries());
+        for (LoanHolder holder : loans.holders.all()) {
+            holder.declaration = next;
+            loans.holders.relist(holder);
+        }
+        loans.holders.changed();
         backlogs().forEach(GroupBacklog::rescheduleExpiry);
         keepHistory(next == null ? null : next.history());
         touch();

@@ -11,6 +11,7 @@ import io.covey.bucket.deduplication.DeduplicationTable;
 import io.covey.bucket.loan.LoanReport;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.RefCountedMessage;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QuotaReason;
@@ -18,6 +19,7 @@ import io.covey.bucket.numbering.Issuer;
 import io.covey.bucket.replay.ReplayedFormat;
 import io.covey.bucket.tenant.DeferralFence;
 import io.covey.protocol.Message;
+import io.covey.protocol.QoS;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -120,7 +122,7 @@ public final class GroupQueueCommands {
                     && queue.loans.holders.hasSuccessorOf(connection)) {
                 return EmptyResults.FENCED;
             }
-            queue.loans.attach(attach);
+            queue.loans.attach(attach, 0);
             return EmptyResults.DONE;
         }
         Group group = Objects.requireNonNull(groups.homes.get(attach.queue().name()));
@@ -128,7 +130,9 @@ public final class GroupQueueCommands {
         if (member == null || member.epoch() != connection.epoch()) {
             return EmptyResults.FENCED;
         }
-        LoanHolder holder = queue.loans.attach(attach);
+        boolean atMostOnce =
+                member.qos() == QoS.AT_MOST_ONCE && context.memory().hasFormat(FormatVersion.KEPT_JOBS);
+        LoanHolder holder = queue.loans.attach(attach, atMostOnce ? LoanReport.AT_MOST_ONCE : 0);
         group.spreadAfter = attach.spreadAfter();
         group.withholdBacklog(holder, member);
         if (group.spread != null) {
@@ -175,7 +179,9 @@ public final class GroupQueueCommands {
         } else if (context.outbox().find(decline.number()) instanceof OutboxEffect.StoreDeadLetter effect) {
             context.outbox().finish(new long[] {decline.number()});
             GroupContext.Transfer transfer = context.transfers().remove(decline.number());
-            if (transfer == null) {
+            if (transfer == null && effect.letter().cause().isRejection()) {
+                context.reportRejected(effect);
+            } else if (transfer == null) {
                 groups.reportEnded(effect.from().name(), List.of(effect.letter().message()));
                 continueAbandoned(effect);
             } else {

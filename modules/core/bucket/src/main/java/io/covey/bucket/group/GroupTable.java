@@ -5,12 +5,17 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.deduplication.DeduplicationTable;
 import io.covey.bucket.history.Histories;
+import io.covey.bucket.loan.GroupDeadLetter;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.RefCountedMessage;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.outbox.Outbox;
 import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueueEncoder;
+import io.covey.bucket.queue.QueuedMessage;
+import io.covey.bucket.queue.SharedSubscriptionState;
+import io.covey.protocol.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -61,6 +66,18 @@ public final class GroupTable {
 
     public Declarations declarations() {
         return declarations;
+    }
+
+    /** Makes a dead letter of an entry that a member has rejected, if its session has taken it from a group. */
+    public void keepRejected(QueuedMessage entry, String member) {
+        SharedSubscriptionState share = entry.share();
+        if (share != null && memoryAccount.hasFormat(FormatVersion.KEPT_JOBS)) { // [MQTT-4.8.2-6]
+            // The session has already recorded the outcome.
+            Message message = entry.held().message().withTracking(false);
+            current.context.abandon(
+                    QueueName.ofGroup(share.filter(), QueueName.HOME),
+                    new GroupDeadLetter(Loan.ANY_KEY, GroupDeadLetter.Cause.DECLINED, member, message));
+        }
     }
 
     public boolean isEmpty() {

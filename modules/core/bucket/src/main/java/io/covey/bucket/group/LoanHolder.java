@@ -80,8 +80,9 @@ final class LoanHolder {
     /** Whether it has loans that are waiting to return, which a new one must not overtake. Derived. */
     boolean returning;
 
-    /** Those of the group's declaration. Derived. */
-    GroupDeclaration.@Nullable Retries retries;
+    /** The group's declaration, or null. Derived. */
+    @Nullable
+    GroupDeclaration declaration;
 
     // These only affect notifications, so they are not replicated.
     long notifyFrom = Long.MAX_VALUE;
@@ -105,9 +106,11 @@ final class LoanHolder {
         return (flags & flag) != 0;
     }
 
-    /** Returns whether the connection is open, subscribed and not {@link #withheld}. */
+    /** Returns whether the connection is open, subscribed, not {@link #withheld}, and able to acknowledge declared jobs. */
     boolean isActive() {
-        return !withheld && !has(LoanReport.LEAVING | LoanReport.CLOSED);
+        return !withheld
+                && !has(LoanReport.LEAVING | LoanReport.CLOSED)
+                && (declaration == null || !has(LoanReport.AT_MOST_ONCE));
     }
 
     /** Returns whether later messages with the key of this loan must wait for it. */

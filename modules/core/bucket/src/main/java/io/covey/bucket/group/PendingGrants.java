@@ -63,7 +63,7 @@ final class PendingGrants {
                     messages,
                     tags.length == messages.size() ? tags : Arrays.copyOf(tags, messages.size()),
                     messages.isEmpty() ? holder.notifyWait : null,
-                    holder.retries));
+                    holder.declaration == null ? null : holder.declaration.retries()));
             holder.notifyWait = null;
             holder.notifyFrom = Long.MAX_VALUE;
             holder.notifyFlags = 0;

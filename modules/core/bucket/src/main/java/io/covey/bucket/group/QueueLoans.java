@@ -69,9 +69,11 @@ final class QueueLoans {
         return slots;
     }
 
-    LoanHolder attach(GroupCommand.Attach attach) {
+    /** @param flags the state until the first report */
+    LoanHolder attach(GroupCommand.Attach attach, int flags) {
         LoanHolder holder = new LoanHolder(attach.connection(), attach.window());
-        holder.retries = queue.retries();
+        holder.flags = flags;
+        holder.declaration = queue.declaration();
         context.memory().add(holder.bytes());
         holders.add(holder);
         holders.relist(holder);
@@ -479,7 +481,7 @@ final class QueueLoans {
         holders.read(snapshot);
         for (LoanHolder holder : holders.all()) {
             context.memory().add(holder.bytes());
-            holder.retries = queue.retries();
+            holder.declaration = queue.declaration();
             for (Loan loan : holder.loans) {
                 account(holder, loan, 1);
                 if (loan.entry != null) {

@@ -9,7 +9,7 @@ import io.covey.protocol.QoS;
 
 /**
  * A message that the members of a declared group have failed to process, or that the last member of another group
- * has left behind, or whose delivery to a transient session was interrupted.
+ * has left behind, or that a member has rejected, or whose delivery to a transient session was interrupted.
  *
  * @param tag see {@link LoanTag}; it includes the last failure
  * @param cause why the last delivery failed
@@ -31,7 +31,9 @@ public record GroupDeadLetter(int tag, Cause cause, String member, Message messa
         NODE_LOST("the member's node failed, and the QoS forbids another delivery"),
         STOPPED("the member disconnected cleanly before it acknowledged the message"),
         ABANDONED("the last member left the group"),
-        INTERRUPTED("the delivery was interrupted; the member may have the message, so a replay can duplicate it");
+        INTERRUPTED("the delivery was interrupted; the member may have the message, so a replay can duplicate it"),
+        /** Like {@link #REJECTED}, but outside the limit of a declaration. Requires {@code FormatVersion.KEPT_JOBS}. */
+        DECLINED("the member rejected it with a reason code");
 
         private final String description;
 
@@ -41,7 +43,11 @@ public record GroupDeadLetter(int tag, Cause cause, String member, Message messa
 
         /** Returns whether a letter goes to the queue of backlogs, which needs no declaration. */
         public boolean isOfBacklog() {
-            return this == ABANDONED || this == INTERRUPTED;
+            return this == ABANDONED || this == INTERRUPTED || this == DECLINED;
+        }
+
+        public boolean isRejection() {
+            return this == REJECTED || this == DECLINED;
         }
 
         static Cause read(ByteReader in) {

@@ -57,6 +57,9 @@ public record LoanReport(
     /** State: the client has no message at all, so this queue lends it one whatever the delivery budget. */
     public static final int STARVED = 128;
 
+    /** State: the subscription has QoS 0, so a declared group lends it nothing. Requires {@code FormatVersion.KEPT_JOBS}. */
+    public static final int AT_MOST_ONCE = 2048;
+
     /** Announces {@link #overdue} in the encoding. */
     private static final int WITH_OVERDUE = 256;
 

@@ -42,6 +42,9 @@ public final class FormatVersion {
     /** The messages of a rewind can be counted after it has started. */
     public static final int COUNTED_REWINDS = 16;
 
+    /** A member that subscribes at QoS 0 takes no job of a declared group, and a job that a member rejects is kept. */
+    public static final int KEPT_JOBS = 16;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 16;
 

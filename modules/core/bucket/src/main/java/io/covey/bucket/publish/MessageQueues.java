@@ -357,7 +357,10 @@ public final class MessageQueues {
         if (durable == null) {
             return EmptyResults.FENCED;
         }
-        durable.queue().release(release.sequence(), release.reason());
+        QueuedMessage entry = durable.queue().release(release.sequence(), release.reason());
+        if (entry != null && release.reason().equals(DeliveryOutcome.REJECTED)) {
+            groups.keepRejected(entry, release.clientId());
+        }
         return dispatchWaiting(durable, new ArrayList<>(), nowMillis);
     }
 

@@ -8,6 +8,7 @@ import io.covey.bucket.group.GroupBacklog;
 import io.covey.bucket.group.GroupHome;
 import io.covey.bucket.group.GroupTable;
 import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.GroupSize;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.queue.DeliveryQueue;
@@ -117,23 +118,35 @@ public final class QueueProbe {
                 .reduce(new QueueSize(audience.name(), Activity.RECENT, 0), QueueSize::plus);
     }
 
-    public Result measure(SpaceCommand.MeasureGroup query) {
+    /** Returns the queues of a group whose home is this bucket, and its abandoned and rejected jobs if they are here. */
+    public Result measure(SpaceCommand.MeasureGroup query, long nowMillis) {
+        List<QueueSize> sizes = new ArrayList<>(queuesOf(query));
+        SessionState letters = sessions.find(GroupDeclaration.backlogQueue(query.filter()));
+        DurableState durable = letters == null ? null : letters.durable();
+        if (durable != null && durable.queue().bytes() > 0) {
+            QueueSize size = sizeOf(durable, "", nowMillis);
+            sizes.add(new QueueSize(size.queue(), size.activity(), size.bytes()));
+        }
+        return new Result.QueueSizes(sizes);
+    }
+
+    private List<QueueSize> queuesOf(SpaceCommand.MeasureGroup query) {
         QueueName name = new QueueName(query.filter(), true);
         GroupBacklog home = groups.backlog(name);
         List<GroupHome> served = groups.findServed(List.of(query.filter()));
         if (home == null || served.isEmpty()) {
-            return new Result.QueueSizes(List.of());
+            return List.of();
         }
         Activity activity = home.owner().isOffline() ? Activity.RECENT : Activity.CONNECTED;
         long freeBytes = home.freeBytes(memoryAccount.limits());
         List<GroupSize> parts = served.get(0).queueSizes();
-        return new Result.QueueSizes(IntStream.range(0, parts.size())
+        return IntStream.range(0, parts.size())
                 .filter(part -> part == QueueName.HOME || parts.get(part).bytes() > 0)
                 .mapToObj(part -> new QueueSize(
                         QueueName.ofGroup(query.filter(), part),
                         activity,
                         parts.get(part).bytes(),
                         freeBytes))
-                .toList());
+                .toList();
     }
 }

@@ -175,9 +175,7 @@ public final class SinkQueues {
                         letter.member(),
                         store.effect().from().name(),
                         letter.message(),
-                        letter.cause() == GroupDeadLetter.Cause.REJECTED
-                                ? DeliveryOutcome.REJECTED
-                                : DeliveryOutcome.DEAD_LETTER);
+                        letter.cause().isRejection() ? DeliveryOutcome.REJECTED : DeliveryOutcome.DEAD_LETTER);
         RefCountedMessage held = new RefCountedMessage(store.effect().letter().toStored(nowMillis));
         queue.add(new QueuedMessage(held, QoS.AT_LEAST_ONCE, false, NO_IDS), session.window());
         return EmptyResults.DONE;

@@ -427,15 +427,19 @@ public final class DeliveryQueue implements RecallableQueue {
 
     /**
      * Removes a dispatched entry with the reason of its {@link DeliveryOutcome}. Unknown and duplicate sequences are ignored.
+     *
+     * @return the entry if it had a message
      */
-    public void release(long sequence, String reason) {
+    public @Nullable QueuedMessage release(long sequence, String reason) {
         QueuedMessage entry = dispatched.release(sequence);
         if (entry != null && !entry.isPlaceholder()) {
             if (entry.held().message().isTracked()) {
                 outcomes().record(entry, reason, sequence < dispatched.dupBelow());
             }
             discard(entry);
+            return entry;
         }
+        return null;
     }
 
     /** Moves dispatched dead letters back to the front of the backlog, where they lose their sequences. */

@@ -579,7 +579,8 @@ public final class OutboundDeliveries {
                 tracked.complete(sequence, reason);
             }
             shared.done(sequence, reason);
-        } else if (tracked == null || reason.equals(DeliveryOutcome.ACKNOWLEDGED)) {
+        } else if (reason.equals(DeliveryOutcome.ACKNOWLEDGED)
+                || (tracked == null && !reason.equals(DeliveryOutcome.REJECTED))) { // a rejected job is kept
             effects.acknowledged(sequence);
         } else {
             effects.unacknowledged(sequence, reason);

@@ -154,8 +154,8 @@ public enum Finding {
             "Subscribe to exactly {groups}."),
     GROUP_QOS0(
             Result.PROBLEM,
-            "{client} has joined the declared group {filter} at QoS 0. Each message leaves the group when it is"
-                    + " sent, even if the client never processes it.",
+            "{client} has joined the declared group {filter} at QoS 0. It cannot acknowledge the group's QoS 1 and 2"
+                    + " messages, so it receives none of them.",
             "Subscribe at QoS 1, and acknowledge each message after processing it."),
     GROUP_OVERDUE(
             Result.PROBLEM,

@@ -8,6 +8,7 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionSelection;
 import io.covey.bucket.deadletter.DeadLetterBudget;
 import io.covey.bucket.loan.GroupDeadLetter;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.protocol.QoS;
@@ -46,6 +47,9 @@ public final class SimulatedBacklog implements SimulatedFeature, DeadLetterBudge
     private boolean calm;
     private boolean empty;
 
+    /** Whether the cluster has had a format version that drops rejected jobs. */
+    private boolean isUpgraded;
+
     public SimulatedBacklog(SimulatedClient.Environment world, Tampering tampering) {
         this.events = world.events();
         this.tampering = tampering;
@@ -65,7 +69,7 @@ public final class SimulatedBacklog implements SimulatedFeature, DeadLetterBudge
     }
 
     @Override
-    public boolean keepsBacklog(String filter, long publishedAtMillis) {
+    public boolean keepsBacklog(String filter) {
         return filter.equals(FILTER);
     }
 
@@ -101,6 +105,9 @@ public final class SimulatedBacklog implements SimulatedFeature, DeadLetterBudge
         if (!calm && events.chance(0.2)) {
             return Outcome.SKIP;
         }
+        if (!calm && !isUpgraded && events.chance(0.1)) {
+            return Outcome.REJECT;
+        }
         doneOrKept.add(new String(job.payload(), StandardCharsets.UTF_8));
         return Outcome.DONE;
     }
@@ -117,6 +124,7 @@ public final class SimulatedBacklog implements SimulatedFeature, DeadLetterBudge
             @Override
             public void serving() {
                 serving = node;
+                isUpgraded |= node.state().members().formatVersion() < FormatVersion.KEPT_JOBS;
             }
         };
     }

@@ -982,7 +982,7 @@ const messages = {
   'explain.declared_groups': '已声明的组为以下订阅的成员保留主题 {topic} 的 QoS 1 和 2 消息：{groups}。',
   'explain.group_not_joined': '{client} 订阅的是 {filter}，而不是已声明的组 {groups}，因此收不到该组积压的消息。',
   'explain.advice_group_not_joined': '请订阅与 {groups} 完全相同的过滤器。',
-  'explain.group_qos0': '{client} 以 QoS 0 加入了已声明的组 {filter}。每条消息发出后即离开该组，即使客户端从未处理它。',
+  'explain.group_qos0': '{client} 以 QoS 0 加入了已声明的组 {filter}。它无法确认该组的 QoS 1 和 QoS 2 消息，因此不会收到这些消息。',
   'explain.advice_group_qos0': '请以 QoS 1 订阅，并在处理完每条消息后再确认。',
   'explain.acl_as_user': '{client} 未连接，因此按其上次使用的用户 {user} 检查了 ACL。',
   'explain.acl_as_anonymous': '{client} 未连接，因此按匿名客户端检查了 ACL。',

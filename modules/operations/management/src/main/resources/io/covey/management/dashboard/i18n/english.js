@@ -983,7 +983,7 @@ const messages = {
   'explain.declared_groups': 'Declared groups keep QoS 1 and 2 messages on {topic} for members of: {groups}.',
   'explain.group_not_joined': '{client} has subscribed to {filter}, which is not the declared group {groups}, so it gets none of that group\'s backlog.',
   'explain.advice_group_not_joined': 'Subscribe to exactly {groups}.',
-  'explain.group_qos0': '{client} has joined the declared group {filter} at QoS 0. Each message leaves the group when it is sent, even if the client never processes it.',
+  'explain.group_qos0': '{client} has joined the declared group {filter} at QoS 0. It cannot acknowledge the group\'s QoS 1 and 2 messages, so it receives none of them.',
   'explain.advice_group_qos0': 'Subscribe at QoS 1, and acknowledge each message after processing it.',
   'explain.acl_as_user': '{client} is not connected, so the ACL was checked for its last user, {user}.',
   'explain.acl_as_anonymous': '{client} is not connected, so the ACL was checked for an anonymous client.',

@@ -1,10 +1,9 @@
-package io.covey.sink;
+package io.covey.deadletter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.bucket.command.Result;
 import io.covey.bucket.deadletter.DeniedQueue;
-import io.covey.deadletter.DenialBudget;
 import io.covey.protocol.topic.Namespace;
 import java.util.ArrayList;
 import java.util.List;
