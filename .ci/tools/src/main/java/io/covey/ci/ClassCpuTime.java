@@ -15,8 +15,8 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 
 /**
- * Appends the CPU time of each test class to the file {@code $COVEY_CPU_LOG}. It includes the processes that the JVM has
- * started, and the first class of a JVM includes its start. Needs Linux.
+ * Appends the CPU time of each test class to the file that the property {@code ci.cpu.log} names. It includes the
+ * processes that the JVM has started, and the first class of a JVM includes its start. Needs Linux.
  */
 public final class ClassCpuTime implements TestExecutionListener {
     private static final double TICKS_PER_SECOND = 100;
@@ -36,7 +36,7 @@ public final class ClassCpuTime implements TestExecutionListener {
                 Locale.ROOT, "%7.1f s %s%n", (ticks - reportedTicks) / TICKS_PER_SECOND, source.getClassName());
         reportedTicks = ticks;
         try {
-            Files.writeString(Path.of(System.getenv("COVEY_CPU_LOG")), line, APPEND);
+            Files.writeString(Path.of(System.getProperty("ci.cpu.log")), line, APPEND);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
