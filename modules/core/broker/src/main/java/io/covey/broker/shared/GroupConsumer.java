@@ -115,7 +115,7 @@ final class GroupConsumer {
         }
     }
 
-    private boolean isAtMostOnce() {
+    boolean isAtMostOnce() {
         return subscription.qos() == QoS.AT_MOST_ONCE && shard.status.hasFormat(FormatVersion.KEPT_JOBS);
     }
 

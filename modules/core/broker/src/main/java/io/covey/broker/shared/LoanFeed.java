@@ -98,7 +98,8 @@ final class LoanFeed {
                 connection.session().epoch(),
                 idle);
         int spreadAfter = shard.policies.spreadAfter();
-        reportedWindow = consumer.window(this);
+        // A part learns the member's QoS only from the first report, and must lend it no job before.
+        reportedWindow = consumer.isAtMostOnce() ? 0 : consumer.window(this);
         reports.lane.submit(new GroupCommand.Attach(queue(), attachment, reportedWindow, spreadAfter), true, result -> {
             if (result instanceof Result.Done) {
                 state = State.ATTACHED;
