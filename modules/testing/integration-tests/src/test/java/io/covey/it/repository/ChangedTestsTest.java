@@ -87,7 +87,7 @@ class ChangedTestsTest {
         assertThat(select("modules/node/cluster/src/main/java/io/covey/grid/HazelcastClock.java"))
                 .containsEntry("io.covey.cluster.recovery.RestoreTest", "in the module of grid/HazelcastClock.java");
         assertThat(select("helm/covey/values.yaml")).containsKey("io.covey.helm.ChartTest");
-        assertThat(select(INTEGRATION_TESTS + "java/io/covey/it/BridgeStoryTest.java"))
+        assertThat(select(INTEGRATION_TESTS + "java/io/covey/it/SignedDevicesStoryTest.java"))
                 .isEmpty();
     }
 
