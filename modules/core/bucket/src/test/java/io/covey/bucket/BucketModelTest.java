@@ -43,6 +43,12 @@ class BucketModelTest {
         }
     }
 
+    @Test
+    void aWillThatIsReportedAgainKeepsItsNumber() {
+        run(7_347, LIMITS);
+        run(7_604, LIMITS.withCounts(4, 3, 1L << 40));
+    }
+
     @ParameterizedTest
     @EnumSource(QueueOverflow.class)
     @Tag("gate")
@@ -88,6 +94,8 @@ class BucketModelTest {
             Supplier<String> context = () -> "seed %d, batch %d: %s%nexpected %s%nactual %s"
                     .formatted(seed, number, batch, expected, applied.result());
             compareOutbox(applied.result().outbox(), model, context);
+            // The order of simultaneous wills is unspecified, but a later batch may report one again, with its number.
+            applied.result().outbox().forEach(entry -> model.outbox.replace(entry.number(), entry));
             follow(routes, applied.result().routes());
             assertThat(routes).describedAs(context).isEqualTo(model.filters());
             assertThat(render(applied.result().results())).describedAs(context).isEqualTo(render(expected));
