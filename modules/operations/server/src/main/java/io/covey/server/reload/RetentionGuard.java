@@ -14,7 +14,6 @@ import io.covey.config.SharedSubscriptionKeys.Declared;
 import io.covey.management.admin.RunningSettings;
 import io.covey.management.query.RunningBroker;
 import io.covey.management.retention.RetentionCheck;
-import io.covey.management.retention.RetentionKeys;
 import io.covey.management.retention.StoredFindings;
 import io.covey.observability.SpillUsage;
 import io.covey.server.settings.GroupReader;
@@ -43,6 +42,10 @@ public final class RetentionGuard implements RetentionCheck.Environment {
     /** How often a start examines the stored messages if partitions do not respond. It must then serve the others. */
     private static final int ATTEMPTS_MAX = 3;
 
+    private static final long UPGRADE_POLL_MILLIS = 1_000;
+
+    private final Vertx vertx;
+    private final RunningBroker broker;
     private final ServerSettings started;
     private final Administration state;
     private final Supplier<SpillUsage> disk;
@@ -60,6 +63,8 @@ public final class RetentionGuard implements RetentionCheck.Environment {
             ServerSettings started,
             Administration state,
             Supplier<SpillUsage> disk) {
+        this.vertx = vertx;
+        this.broker = broker;
         this.started = started;
         this.state = state;
         this.disk = disk;
@@ -102,15 +107,12 @@ public final class RetentionGuard implements RetentionCheck.Environment {
         }
         try {
             Configuration now = running.effective();
-            RetentionRecord last = RetentionRecord.decode(state.retention());
-            Map<String, String> former = new TreeMap<>();
-            if (isRecorded()) {
-                former.putAll(RetentionKeys.lowered(last.limits(), RetentionKeys.deletingLimits(now)));
-                former.keySet().removeIf(key -> isOverridden(now, key));
-            }
+            String stored = state.retention();
+            Map<String, String> former = new TreeMap<>(RetentionRecord.lowered(stored, now));
+            former.keySet().removeIf(key -> isOverridden(now, key));
             // Without their sections, all groups are compared with their stored declarations.
             Configuration before = (former.isEmpty() ? now : running.preview(former)).without(Declared.SECTION);
-            for (String section : last.removed()) {
+            for (String section : RetentionRecord.decode(stored).removed()) {
                 before = before.without(section);
             }
             StoredFindings found =
@@ -124,7 +126,11 @@ public final class RetentionGuard implements RetentionCheck.Environment {
                 keep(former, found);
             }
             checked = true;
-            record(running).get();
+            if (isRecorded()) {
+                record(running).get();
+            } else {
+                recordAfterUpgrade();
+            }
             if (started.cluster() != null) {
                 state.sync().get(); // shares this node's settings, which had to wait for the check
             }
@@ -136,6 +142,21 @@ public final class RetentionGuard implements RetentionCheck.Environment {
             LOG.debug("the check of the configuration waits for the administrative records", failure);
         }
         return checked;
+    }
+
+    /** Waits for the format version that allows the record. Otherwise, the first restart after an upgrade would lack it. */
+    private void recordAfterUpgrade() {
+        vertx.setTimer(UPGRADE_POLL_MILLIS, _ -> {
+            if (broker.serving() != null && isRecorded()) {
+                // Not on the event loop, because a reload that waits for it holds the lock of the settings.
+                var _ = vertx.executeBlocking(() -> {
+                    settingsChanged();
+                    return true;
+                });
+            } else {
+                recordAfterUpgrade();
+            }
+        });
     }
 
     /** An override has been confirmed when it was set. */
@@ -164,7 +185,7 @@ public final class RetentionGuard implements RetentionCheck.Environment {
         }
     }
 
-    /** Returns a future that never fails. Without the record, a later start examines more than it needs to. */
+    /** Returns a future that never fails. After a failure, a later start compares its file with the previous record. */
     private CompletableFuture<?> record(RunningSettings running) {
         String stored = state.retention();
         if (!isRecorded() || next(stored, running).equals(stored)) {

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 record RetentionRecord(Map<String, Long> limits, Map<String, String> targets, List<String> removed) {
     private static final int REMOVED_MAX = 256;
 
-    /** Decodes a record. The empty string stands for the defaults. */
+    /** Decodes a record. The empty string yields one without entries. */
     static RetentionRecord decode(String text) {
         Map<String, Long> limits = new TreeMap<>();
         Map<String, String> targets = new TreeMap<>();
@@ -36,13 +36,21 @@ record RetentionRecord(Map<String, Long> limits, Map<String, String> targets, Li
     }
 
     String encode() {
-        return limits.isEmpty() && targets.isEmpty()
-                ? ""
-                : JsonObject.of(
-                                "limits", new JsonObject(new TreeMap<String, Object>(limits)),
-                                "targets", new JsonObject(new TreeMap<String, Object>(targets)),
-                                "removed", new JsonArray(removed))
-                        .encode();
+        return JsonObject.of(
+                        "limits", new JsonObject(new TreeMap<String, Object>(limits)),
+                        "targets", new JsonObject(new TreeMap<String, Object>(targets)),
+                        "removed", new JsonArray(removed))
+                .encode();
+    }
+
+    /**
+     * Returns the former values of the limits that a configuration lowers. Data without a record come from an earlier
+     * format version. Their limits are unknown, and a queue's size does not reveal them: it may exceed its limit.
+     */
+    static Map<String, String> lowered(String stored, Configuration now) {
+        return stored.isEmpty()
+                ? Map.of()
+                : RetentionKeys.lowered(decode(stored).limits(), RetentionKeys.deletingLimits(now));
     }
 
     /** Returns the record after a node has applied a configuration. */
