@@ -69,6 +69,10 @@ final class DiskLimit {
         return bytes > 0 ? bytes : automatic;
     }
 
+    long automaticBytesMax() {
+        return automatic;
+    }
+
     long bytesMax() {
         long bytes = configured;
         return bytes > 0 ? bytes : automatic - yieldedBytes;

@@ -490,6 +490,11 @@ public final class QueueSpill implements AutoCloseable {
         return copier.copiedBytes();
     }
 
+    /** Returns the limit that applies if {@code storage.max-size} is 0. */
+    public long automaticBytesMax() {
+        return limit.automaticBytesMax();
+    }
+
     /** Returns how many reads have found their messages unavailable. */
     public long failedReads() {
         return reader.failures();

@@ -132,8 +132,7 @@ final class NodeParts {
         administration
                 .state()
                 .usePasswords(passwords, settings.configuration().get(AuthKeys.REHASH_PASSWORDS), this::countRehashes);
-        this.retention = new RetentionGuard(
-                managementVertx, running, settings, administration.state(), () -> NodeStorage.usage(backend.spill()));
+        this.retention = new RetentionGuard(managementVertx, running, settings, administration.state(), backend::spill);
         administration
                 .state()
                 .shareSettings(new SharedSettings(settings.nodeName(), running, sinks, groups, retention::isChecked));

@@ -43,6 +43,9 @@ public final class RetentionCheck {
         /** Returns the size of the queued messages on this node's disk, and their effective limit. */
         SpillUsage disk();
 
+        /** Returns this node's limit if {@code storage.max-size} is 0, or 0 while its disk is not open. */
+        long automaticDiskBytesMax();
+
         /** Returns whether what is queued for a sink or a bridge was meant for a target with another digest. */
         boolean hadOtherTarget(String section, String target);
     }

@@ -5,9 +5,11 @@ import io.covey.config.MqttKeys;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.management.confirm.Counts;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** The settings that decide how long stored messages are kept, and where a sink or a bridge sends them. */
 public final class RetentionKeys {
@@ -19,6 +21,9 @@ public final class RetentionKeys {
     private static final Pattern TARGETS =
             Pattern.compile("sinks\\.[^.]+\\.(type|url|servers|topic|plugin)|bridges\\.[^.]+\\.address");
 
+    /** Another password does not make another target. */
+    private static final Pattern CREDENTIALS = Pattern.compile("(?i)(?<=//)[^/@]*@|(?<=[?&;]password=)[^&;]*");
+
     private static final String EXPIRY = MqttKeys.SESSION_EXPIRY_MAX.name();
 
     private RetentionKeys() {}
@@ -28,12 +33,13 @@ public final class RetentionKeys {
         return LIMITS.matcher(key).matches() || TARGETS.matcher(key).matches();
     }
 
-    /** Returns the values of these keys, with secrets masked. */
+    /** Returns the values of these keys. They are not masked, because a URL's path and query also identify a target. */
     private static SortedMap<String, String> values(Configuration configuration) {
         SortedMap<String, String> values = new TreeMap<>();
         configuration.keys().stream()
                 .filter(RetentionKeys::contains)
-                .forEach(key -> values.put(key, String.valueOf(configuration.shown(key))));
+                .forEach(key -> values.put(
+                        key, CREDENTIALS.matcher(configuration.text(key)).replaceAll("")));
         return values;
     }
 
@@ -42,12 +48,13 @@ public final class RetentionKeys {
         return Long.toHexString(Counts.hash(values(configuration).toString()));
     }
 
-    /** Returns the keys that differ, with their new values. That of a removed key is empty. */
+    /** Returns the keys that differ, with their new values, masked. That of a removed key is empty. */
     public static SortedMap<String, String> changes(Configuration before, Configuration after) {
         Map<String, String> old = values(before);
         SortedMap<String, String> changes = values(after);
         old.keySet().forEach(key -> changes.putIfAbsent(key, ""));
         changes.entrySet().removeIf(each -> each.getValue().equals(old.get(each.getKey())));
+        changes.replaceAll((key, _) -> Objects.requireNonNullElse(after.shown(key), ""));
         return changes;
     }
 
@@ -65,31 +72,41 @@ public final class RetentionKeys {
 
     /**
      * Returns the limits at which the messages of sessions, bridges and tenants are deleted, by key. A limit that only
-     * rejects publishes is absent. Those of groups are stored with their declarations.
+     * rejects publishes is negative. Those of groups are stored with their declarations.
      */
     public static SortedMap<String, Long> deletingLimits(Configuration configuration) {
-        boolean drops = !configuration.get(MqttKeys.QUEUE_OVERFLOW).equals("refuse");
         SortedMap<String, Long> limits = new TreeMap<>();
         for (String key : values(configuration).keySet()) {
-            boolean deletes = key.equals(EXPIRY)
-                    || key.endsWith(".queue-expiry")
-                    || (drops && key.matches(".*\\.queue[.-](messages|bytes)"))
-                    || (key.endsWith(".queued-bytes")
-                            && configuration
-                                    .text(key.replaceFirst("queued-bytes$", "overflow"))
-                                    .equals("evict"));
-            if (deletes && configuration.number(key) != unlimited(key)) {
-                limits.put(key, configuration.number(key));
+            Map.Entry<String, String> policy = rejectingPolicy(key);
+            if ((policy != null || key.equals(EXPIRY) || key.endsWith(".queue-expiry"))
+                    && configuration.number(key) != unlimited(key)) {
+                boolean rejects =
+                        policy != null && configuration.text(policy.getKey()).equals(policy.getValue());
+                limits.put(key, rejects ? -configuration.number(key) : configuration.number(key));
             }
         }
         return limits;
     }
 
-    /** Compares two results of {@link #deletingLimits}, and returns the former values of those that are now lower. */
+    /** Returns the key and the value of the policy under which a limit only rejects publishes, or null. */
+    private static Map.@Nullable Entry<String, String> rejectingPolicy(String limit) {
+        if (limit.endsWith(".queued-bytes")) {
+            return Map.entry(limit.replaceFirst("queued-bytes$", "overflow"), "reject");
+        }
+        return limit.matches(".*\\.queue[.-](messages|bytes)")
+                ? Map.entry(MqttKeys.QUEUE_OVERFLOW.name(), "refuse")
+                : null;
+    }
+
+    /** Compares two results of {@link #deletingLimits}, and returns the former values of those that delete more now. */
     public static Map<String, String> lowered(Map<String, Long> before, Map<String, Long> after) {
         Map<String, String> former = new TreeMap<>();
         after.forEach((key, limit) -> {
-            if (limit < before.getOrDefault(key, Long.MAX_VALUE)) {
+            long old = before.getOrDefault(key, Long.MAX_VALUE);
+            if (limit >= 0 && old < 0) {
+                Map.Entry<String, String> policy = Objects.requireNonNull(rejectingPolicy(key));
+                former.put(policy.getKey(), policy.getValue());
+            } else if (limit >= 0 && limit < old) {
                 former.put(key, Long.toString(before.getOrDefault(key, unlimited(key))));
             }
         });

@@ -55,7 +55,8 @@ record SettingsChange(
     }
 
     private boolean fillsLowerDiskLimit(int percent) {
-        long limit = after.get(StorageKeys.MAX_SIZE);
+        long configured = after.get(StorageKeys.MAX_SIZE);
+        long limit = configured > 0 ? configured : environment.automaticDiskBytesMax();
         SpillUsage disk = environment.disk();
         return changes(StorageKeys.MAX_SIZE.name())
                 && isLower(disk.bytesMax(), limit)

@@ -11,11 +11,13 @@ import io.covey.bucket.model.GroupDeclaration;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.SharedSubscriptionKeys.Declared;
+import io.covey.local.QueueSpill;
 import io.covey.management.admin.RunningSettings;
 import io.covey.management.query.RunningBroker;
 import io.covey.management.retention.RetentionCheck;
 import io.covey.management.retention.StoredFindings;
 import io.covey.observability.SpillUsage;
+import io.covey.server.backend.NodeStorage;
 import io.covey.server.settings.GroupReader;
 import io.covey.server.settings.LimitReader;
 import io.covey.server.settings.ServerSettings;
@@ -48,7 +50,7 @@ public final class RetentionGuard implements RetentionCheck.Environment {
     private final RunningBroker broker;
     private final ServerSettings started;
     private final Administration state;
-    private final Supplier<SpillUsage> disk;
+    private final Supplier<@Nullable QueueSpill> disk;
     private final RetentionCheck check;
 
     /** Null for an embedded broker, which has no overrides. */
@@ -62,7 +64,7 @@ public final class RetentionGuard implements RetentionCheck.Environment {
             RunningBroker broker,
             ServerSettings started,
             Administration state,
-            Supplier<SpillUsage> disk) {
+            Supplier<@Nullable QueueSpill> disk) {
         this.vertx = vertx;
         this.broker = broker;
         this.started = started;
@@ -229,7 +231,13 @@ public final class RetentionGuard implements RetentionCheck.Environment {
 
     @Override
     public SpillUsage disk() {
-        return disk.get();
+        return NodeStorage.usage(disk.get());
+    }
+
+    @Override
+    public long automaticDiskBytesMax() {
+        QueueSpill spill = disk.get();
+        return spill == null ? 0 : spill.automaticBytesMax();
     }
 
     @Override

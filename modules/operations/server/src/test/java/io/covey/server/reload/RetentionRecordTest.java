@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationLoader;
+import io.covey.management.retention.RetentionKeys;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
@@ -42,5 +43,33 @@ class RetentionRecordTest {
         assertThat(RetentionRecord.lowered(recordOf(configuration()), LIMITED))
                 .containsEntry("mqtt.queue.messages", "0")
                 .containsKeys("mqtt.session.expiry.max", "tenants.acme.queued-bytes");
+    }
+
+    @Test
+    void aChangedPolicyIsKeptInsteadOfRemovingItsLimit() {
+        Configuration rejecting =
+                configuration("mqtt.queue.messages=20", "mqtt.session.expiry.max=1h", "tenants.acme.queued-bytes=1MB");
+
+        assertThat(RetentionRecord.lowered(recordOf(rejecting), LIMITED))
+                .isEqualTo(Map.of("mqtt.queue.overflow", "refuse", "tenants.acme.overflow", "reject"));
+        assertThat(RetentionRecord.lowered(recordOf(LIMITED), rejecting)).isEmpty();
+    }
+
+    @Test
+    void aTargetIsIdentifiedByItsWholeUrlWithoutTheCredentials() {
+        Configuration first = sink("https://ann:old@hooks.example.com/customer-a?db=plant");
+
+        assertThat(RetentionKeys.targets(sink("https://ann:new@hooks.example.com/customer-a?db=plant")))
+                .isEqualTo(RetentionKeys.targets(first));
+        for (String other : List.of("customer-b?db=plant", "customer-a?db=test")) {
+            Configuration next = sink("https://ann:old@hooks.example.com/" + other);
+            assertThat(RetentionKeys.targets(next)).isNotEqualTo(RetentionKeys.targets(first));
+            assertThat(RetentionKeys.changes(first, next)).containsOnlyKeys("sinks.x.url");
+            assertThat(RetentionKeys.changes(first, next).toString()).doesNotContain("old", "customer");
+        }
+    }
+
+    private static Configuration sink(String url) {
+        return configuration("sinks.x.type=http", "sinks.x.url=" + url);
     }
 }
