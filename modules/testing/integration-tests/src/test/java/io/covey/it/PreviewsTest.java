@@ -323,6 +323,7 @@ class PreviewsTest {
                 () -> assertThat(new JsonObject(other.get("/api/v1/dead-letters")).encode())
                         .containsPattern("backlogs.\\$share/pj/pj[^}]*\"deadLetters\":10\\b"));
         assertThat(one.log()).doesNotContain("reason=member_rejected");
+        assertThat(other.get("/api/v1/dead-letters/backlogs.pj")).contains("expected backlogs.$share/NAME/FILTER");
         covey(0, one, "groups delete pj --force");
     }
 

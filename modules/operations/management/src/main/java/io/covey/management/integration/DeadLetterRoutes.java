@@ -36,6 +36,7 @@ import io.covey.management.query.ClusterTime;
 import io.covey.management.query.RunningBroker;
 import io.covey.protocol.Message;
 import io.covey.protocol.topic.Namespace;
+import io.covey.protocol.topic.TopicFilters;
 import io.covey.sink.SinkLetters;
 import io.covey.source.SourceLetters;
 import io.vertx.core.Future;
@@ -109,6 +110,10 @@ public final class DeadLetterRoutes implements Routes {
         if (id == null || (id.owner() == Owner.INVALID && !id.equals(DeadLetterQueueId.INVALID_MESSAGES))) {
             throw new ApiException(
                     NOT_FOUND, "'" + name + "' is no dead-letter queue; expected a name such as sinks.archive");
+        }
+        if (id.owner() == Owner.BACKLOGS && !TopicFilters.isShared(id.name())) {
+            throw new ApiException(
+                    NOT_FOUND, "'" + name + "' is no dead-letter queue; expected backlogs.$share/NAME/FILTER");
         }
         return id;
     }
