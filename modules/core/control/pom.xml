@@ -10,11 +10,6 @@
   <artifactId>covey-control</artifactId>
   <name>Covey :: control</name>
 
-  <properties>
-    <!-- Most other modules wait for this one, so its tests use a second core. -->
-    <forkCount>2</forkCount>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.covey</groupId>

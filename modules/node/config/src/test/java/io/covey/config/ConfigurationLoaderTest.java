@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -269,6 +270,7 @@ class ConfigurationLoaderTest {
 
     /** The loader also runs after SIGHUP, when a running node reads its file again. */
     @Test
+    @Tag("slow")
     void aFileThatStandsForMoreThanMemoryHoldsIsRefused() throws Exception {
         StringBuilder laughs = new StringBuilder("a0: &a0 {x: 1}\n");
         for (int i = 1; i < 40; i++) {

@@ -34,6 +34,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,6 +92,7 @@ class RequestTypesTest {
 
     @ParameterizedTest
     @MethodSource("endpoints")
+    @Tag("gate")
     void aValueOfTheWrongTypeIsConvertedOrRejected(Endpoint<?, ?> endpoint) throws Exception {
         JsonObject operation = document.getJsonObject("paths")
                 .getJsonObject(endpoint.path())

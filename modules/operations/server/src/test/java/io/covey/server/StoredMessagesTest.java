@@ -12,6 +12,7 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** No change of a running node deletes or redirects stored messages beyond what its confirmed preview has counted. */
 @NullMarked
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("gate")
 class StoredMessagesTest {
     private static final String[] FILE = {
         "listeners.tcp.host=127.0.0.1", "tenancy.attribute=tenant", "tenancy.required=false"

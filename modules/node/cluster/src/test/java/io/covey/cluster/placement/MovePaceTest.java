@@ -11,10 +11,12 @@ import io.covey.grid.GridMember;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class MovePaceTest {
     private volatile boolean allServed = true;
     private final CompletableFuture<Object> prepared = new CompletableFuture<>();

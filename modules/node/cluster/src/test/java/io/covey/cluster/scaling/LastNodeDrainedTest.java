@@ -6,11 +6,13 @@ import io.covey.cluster.CapturedLog;
 import io.covey.cluster.Replicas;
 import io.covey.cluster.TestCluster;
 import io.covey.cluster.TestMember;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** When all nodes stop together with {@code cluster.drain-on-stop}, a drained node can outlive those with its data. */
 @Timeout(120)
+@Tag("slow")
 class LastNodeDrainedTest {
     @Test
     void aDrainedNodeThatOutlivesTheOthersReportsThatTheSizeIsUnchanged() throws InterruptedException {

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nothing of a deleted user acts later, or passes to a new user of that name. */
 @NullMarked
+@Tag("slow")
 class UserDeletionTest {
     private static final String CERTIFICATES = "listeners.tcp.certificate-identity=user-name";
 
@@ -101,7 +102,6 @@ class UserDeletionTest {
                 "POST /users/import?prune=true {'passwordFile':'user,password\\nbob,secret'}",
                 "POST /import {'users':[{'name':'ann','deleted':true}]}"
             })
-    @Tag("slow")
     void everyWayOfDeletingAUserDeletesItsData(String request) throws Exception {
         addAnn("auth.allow-anonymous=false");
         passesInUse.set(2);
