@@ -224,6 +224,7 @@ class BatchCodecTest {
                     && !(command instanceof Command.BindSession)
                     && !(command instanceof Command.FinishRetained)
                     && !(command instanceof Command.Reconcile)
+                    && !(command instanceof Command.RecordFreeIds)
                     && !(command instanceof SharedCommand)
                     && !(command instanceof SpaceCommand)
                     && !(command instanceof MaintenanceCommand)) {
