@@ -52,6 +52,19 @@
       </dependencies>
     </profile>
     <profile>
+      <!-- A few seeds do not repay the optimising compiler. -->
+      <id>suite-gate</id>
+      <activation>
+        <property>
+          <name>suite</name>
+          <value>gate</value>
+        </property>
+      </activation>
+      <properties>
+        <test.jvm.args>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${thread.priorities}</test.jvm.args>
+      </properties>
+    </profile>
+    <profile>
       <!-- The search for new seeds runs for a fixed time, so at a low priority it would cover few. -->
       <id>suite-search</id>
       <activation>

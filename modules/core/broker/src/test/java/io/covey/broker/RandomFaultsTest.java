@@ -147,7 +147,7 @@ class RandomFaultsTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
-    @Tag("gate")
+    @Tag("slow")
     void nothingAcknowledgedIsLostDoubledOrReordered(long seed) {
         run(seed, 0.05);
     }

@@ -51,7 +51,7 @@ class BucketModelTest {
 
     @ParameterizedTest
     @EnumSource(QueueOverflow.class)
-    @Tag("gate")
+    @Tag("slow")
     void aBucketKeepsItsBoundsLikeItsModel(QueueOverflow overflow) {
         for (int run = 0; run < RUNS; run++) {
             run(SEED + RUNS + run, LIMITS.withQueueOverflow(overflow).withCounts(4, 3, 1L << 40));

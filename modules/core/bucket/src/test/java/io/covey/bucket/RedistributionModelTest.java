@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * every message once and in order. {@code -Dcovey.restore.seeds=N} runs more seeds.
  */
 @Tag("sampled")
-@Tag("gate")
+@Tag("slow")
 class RedistributionModelTest {
     private static final int RESTORES = 4;
     private static final int STEPS_MAX = 400;

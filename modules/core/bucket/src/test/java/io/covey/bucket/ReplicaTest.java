@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * confirmed batch, after the same batches as the others.
  */
 @Tag("sampled")
-@Tag("gate")
+@Tag("slow")
 class ReplicaTest {
     private static final long SEED = 88_101L;
     private static final int RUNS = Boolean.getBoolean("covey.sample") ? 6 : 30;

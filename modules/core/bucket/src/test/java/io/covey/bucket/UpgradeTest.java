@@ -41,7 +41,7 @@ class UpgradeTest {
 
     @ParameterizedTest
     @MethodSource("earlierFormats")
-    @Tag("gate")
+    @Tag("slow")
     void anUpgradeAndItsSnapshotChangeNothingThatTheNextBatchWouldNot(int format) {
         for (int seed = 0; seed < SEEDS; seed++) {
             RandomCommands commands = new RandomCommands(seed);

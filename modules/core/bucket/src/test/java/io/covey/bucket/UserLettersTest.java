@@ -100,7 +100,7 @@ class UserLettersTest {
 
     @ParameterizedTest
     @CsvSource({"ann, false", "ann, true", "$tenants/acme/ann, false", "$tenants/acme/ann, true"})
-    @Tag("gate")
+    @Tag("slow")
     void otherUsersAndNamesakesInOtherTenantsKeepTheirLettersInOrder(String user, boolean onDisk) {
         append(LETTERS);
         if (onDisk) {

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node alone and its disk: what a day of traffic leaves on it, and what a disk that does not answer holds up. */
 @Timeout(120)
-@Tag("gate")
+@Tag("slow")
 class LocalBucketsOnDiskTest {
     private static final int PARTITIONS = 4;
     private static final int BACKLOG = 200;

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A standalone node with RocksDB, and thresholds so small that a few hundred messages spill. */
 @Timeout(120)
-@Tag("gate")
+@Tag("slow")
 class QueueSpillTest {
     private static final int PARTITIONS = 2;
     private static final long MEMORY_BYTES = 1 << 20;

@@ -92,7 +92,7 @@ class RequestTypesTest {
 
     @ParameterizedTest
     @MethodSource("endpoints")
-    @Tag("gate")
+    @Tag("slow")
     void aValueOfTheWrongTypeIsConvertedOrRejected(Endpoint<?, ?> endpoint) throws Exception {
         JsonObject operation = document.getJsonObject("paths")
                 .getJsonObject(endpoint.path())

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** No change of a running node deletes or redirects stored messages beyond what its confirmed preview has counted. */
 @NullMarked
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("gate")
+@Tag("slow")
 class StoredMessagesTest {
     private static final String[] FILE = {
         "listeners.tcp.host=127.0.0.1", "tenancy.attribute=tenant", "tenancy.required=false"

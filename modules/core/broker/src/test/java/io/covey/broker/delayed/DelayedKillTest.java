@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * arrive once, in order and not early [durable before ack, exactly once, message ordering].
  */
 @NullMarked
-@Tag("gate")
+@Tag("slow")
 class DelayedKillTest {
     private static final int STEPS = 600;
     private static final int DELAY_MILLIS = 1_000;

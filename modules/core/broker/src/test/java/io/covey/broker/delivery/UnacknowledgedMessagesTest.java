@@ -51,7 +51,7 @@ class UnacknowledgedMessagesTest {
 
     @ParameterizedTest
     @CsvSource({"0, AT_LEAST_ONCE", "60, AT_LEAST_ONCE", "60, EXACTLY_ONCE"})
-    @Tag("gate")
+    @Tag("slow")
     void oneMissingAcknowledgementStopsNothing(int expirySeconds, QoS qos) { // [MQTT-2.2.1-4]
         TestClient client = subscriber(expirySeconds);
         client.fails = "fails"::equals;

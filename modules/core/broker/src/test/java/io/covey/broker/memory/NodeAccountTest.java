@@ -240,7 +240,7 @@ class NodeAccountTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-    @Tag("gate")
+    @Tag("slow")
     void randomConsumersStayWithinTheAccountAndReturnEverything(long seed) {
         Random random = new Random(seed);
         List<TestClient> clients = new ArrayList<>();

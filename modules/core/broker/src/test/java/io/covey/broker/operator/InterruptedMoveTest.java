@@ -60,7 +60,7 @@ class InterruptedMoveTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("gate")
+    @Tag("slow")
     void everyMessageArrivesOnceAndInOrder(Disturbance disturbance) {
         for (Setup setup : Setup.values()) {
             int batch = 0;

@@ -144,7 +144,7 @@ class OperatorChangesTest {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("slow")
     void aFullQueueTakesNoMoreAndNothingIsLost() {
         int max = NodeSettings.SINGLE.queue().messagesMax();
         TestClient writer = node.client().connect("writer", true, 0);

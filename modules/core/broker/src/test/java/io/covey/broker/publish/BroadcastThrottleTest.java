@@ -54,7 +54,7 @@ class BroadcastThrottleTest {
         "V3_1_1,AT_LEAST_ONCE,true",
         "V3_1_1,EXACTLY_ONCE,true"
     })
-    @Tag("gate")
+    @Tag("slow")
     void anotherClientOvertakesABurstToPersistentSessions(ProtocolVersion version, QoS qos, boolean acknowledging) {
         subscribe(1, true);
         devices.forEach(device -> device.acknowledges = acknowledging);
@@ -112,7 +112,7 @@ class BroadcastThrottleTest {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("slow")
     void publishersShareTheWindow() {
         subscribe(0, true);
         List<TestClient> senders = List.of(connect("a", 0, false), connect("b", 0, false), connect("c", 0, false));
@@ -154,7 +154,7 @@ class BroadcastThrottleTest {
 
     @ParameterizedTest
     @CsvSource({"0,AT_MOST_ONCE", "0,AT_LEAST_ONCE", "1,AT_MOST_ONCE", "1,EXACTLY_ONCE"})
-    @Tag("gate")
+    @Tag("slow")
     void transientSessionsGetABurstInSlices(int shard, QoS qos) {
         subscribe(shard, false);
         Map<Integer, Integer> sentByTurn = new HashMap<>();

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A backend with a transient session reads a fleet that publishes at QoS 2. */
-@Tag("gate")
+@Tag("slow")
 class TransientExactlyOnceTest {
     private static final long LIMIT_BYTES = 64 << 20;
     /** More publishers than a shard can track as unfinished within that limit. */

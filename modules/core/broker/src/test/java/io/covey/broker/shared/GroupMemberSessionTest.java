@@ -38,7 +38,7 @@ class GroupMemberSessionTest {
 
     @ParameterizedTest
     @CsvSource({"t/x,plain", "plain,t/x", "t/x,t/y"})
-    @Tag("gate")
+    @Tag("slow")
     void anUnacknowledgedPacketIdentifierIsNotReusedAfterAWrapAround(String held, String flowing) { // [MQTT-2.2.1-4]
         member.acknowledges = false;
         device.publish(held, "held", QoS.AT_LEAST_ONCE);

@@ -161,7 +161,7 @@ class GroupOwnerTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    @Tag("gate")
+    @Tag("slow")
     void onlyTheOwnerItsRolesAndGrantedUsersGetTheJobs(int seed) {
         Random random = new Random(seed);
         createOfflineWorker();

@@ -83,7 +83,7 @@ class GroupRestoreTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    @Tag("gate")
+    @Tag("slow")
     void everyMessageArrivesInOrderAndQos2Once(long seed) {
         Random random = new Random(seed * 0x9E37_79B9_7F4A_7C15L);
         String group = List.of("any", "client", "topic").get(random.nextInt(3));

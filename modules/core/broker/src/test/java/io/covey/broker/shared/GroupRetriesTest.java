@@ -94,7 +94,7 @@ class GroupRetriesTest {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("slow")
     void aSlowWorkerHasTheWholeTimeoutForEachJob() {
         fixture.declare(THREE_IN_FIVE_SECONDS);
         TestClient worker = fixture.worker("worker", 20);

@@ -133,7 +133,7 @@ class GroupSpreadTest {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("slow")
     void theEndedSessionsThatWaitForAnUnlockAreBounded() {
         GroupFixture groups = new GroupFixture(20);
         groups.member("a", "client");
@@ -159,7 +159,7 @@ class GroupSpreadTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("gate")
+    @Tag("slow")
     void theByteLimitAppliesToTheWholeGroup(QueueOverflow overflow) {
         GroupFixture groups = limited(100_000, BYTES_MAX, overflow, 20);
         groups.member("a", "any").disconnect();
@@ -210,7 +210,7 @@ class GroupSpreadTest {
 
     @ParameterizedTest
     @CsvSource({"any,0", "any,16", "client,0", "client,16"})
-    @Tag("gate")
+    @Tag("slow")
     void aStalledMemberWithLargeMessagesDoesNotStopTheOthers(String group, long usedMebibytes) {
         GroupFixture groups = new GroupFixture(20);
         groups.cluster.buckets.delivery = new DeliveryBudget(16 << 20, usedMebibytes << 20);
@@ -236,7 +236,7 @@ class GroupSpreadTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("gate")
+    @Tag("slow")
     void theMessageLimitAppliesToTheWholeGroup(QueueOverflow overflow) {
         GroupFixture groups = limited(100_000, BYTES_MAX, overflow, 20);
         groups.member("a", "any").disconnect();

@@ -148,7 +148,7 @@ class HealthyJobsTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    @Tag("gate")
+    @Tag("slow")
     void exactlyTheBadJobsBecomeDeadLetters(int seed) {
         Random random = new Random(new SplittableRandom(seed).nextLong());
         declare(

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @NullMarked
 @Tag("sampled")
-@Tag("gate")
+@Tag("slow")
 class RecallLedgerTest {
     private static final int TOPICS = 3;
 

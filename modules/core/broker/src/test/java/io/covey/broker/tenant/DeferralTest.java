@@ -137,7 +137,7 @@ class DeferralTest {
     /** Kills the publisher's node at each point of its publishes, and begins to defer before it resends them. */
     @ParameterizedTest
     @MethodSource("killTimes") // [message ordering]
-    @Tag("gate")
+    @Tag("slow")
     void aResentQos2MessageDoesNotOvertakeAResentQos1Message(int killAfterMicros) {
         subscriber("slow", 3_600, TOPIC).writable(false);
         TestClient live = subscriber("transient", 0, TOPIC);

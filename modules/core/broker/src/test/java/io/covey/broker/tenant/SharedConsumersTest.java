@@ -97,7 +97,7 @@ class SharedConsumersTest {
 
     @ParameterizedTest
     @MethodSource("table")
-    @Tag("gate")
+    @Tag("slow")
     void oneTenantsLimitDelaysNoOtherTenantAndLosesNothing(Way way, Receiver receiver, String state) {
         limit(TenantQuotas.UNLIMITED);
         Supplier<List<String>> consume = stalled(receiver);

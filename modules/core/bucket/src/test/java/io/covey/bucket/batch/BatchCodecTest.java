@@ -146,7 +146,7 @@ class BatchCodecTest {
 
     @ParameterizedTest
     @ValueSource(ints = {FormatVersion.OLDEST, FormatVersion.NEWEST})
-    @Tag("gate")
+    @Tag("slow")
     void randomBatchesAndTheirResultsAreReadAsTheyWereWritten(int format) {
         RandomCommands random = new RandomCommands(SEED);
         ModelBucket model = new ModelBucket(BucketLimits.DEFAULT);

@@ -312,7 +312,7 @@ class BroadcastLogTest {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("slow")
     void anUpgradedFleetJoinsItsAudienceInSlicesAndKeepsItsOrder() {
         bucket.format = ReplayedFormat.BROADCAST_LOGS - 1;
         fleet(5_000);

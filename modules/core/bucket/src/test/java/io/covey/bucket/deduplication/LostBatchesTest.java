@@ -115,7 +115,7 @@ class LostBatchesTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    @Tag("gate")
+    @Tag("slow")
     void newMessagesArriveOnceAfterEachPartitionLosesARandomSuffix(int seed) {
         Random random = new Random(seed);
         for (int restart = 0; restart < 4; restart++) {

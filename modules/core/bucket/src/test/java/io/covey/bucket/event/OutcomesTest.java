@@ -61,7 +61,7 @@ class OutcomesTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    @Tag("gate")
+    @Tag("slow")
     void everyQueuedMessageGetsOneTrueOutcome(int seed) {
         Random random = new Random(seed);
         QueueOverflow overflow = seed % 2 == 0 ? QueueOverflow.DROP_OLDEST : QueueOverflow.DROP_NEWEST;
@@ -204,7 +204,7 @@ class OutcomesTest {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("slow")
     void theOutcomesOfADroppedBroadcastTakeNoMemoryPerSessionAndMessage() {
         IntStream.range(0, 100).forEach(i -> startClean("d" + i));
         IntStream.range(0, 100).forEach(i -> publish("all", bucket.nowMillis + 1_000, true));

@@ -38,7 +38,7 @@ class QueueLimitsTest {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("slow")
     void theSessionsOwnNumberOfMessagesHolds() {
         subscribed("bridge", new QueueLimits(5, 0, 0));
         subscribed("client", QueueLimits.BUCKET_DEFAULTS);

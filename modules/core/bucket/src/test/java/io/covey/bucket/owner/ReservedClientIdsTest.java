@@ -115,7 +115,7 @@ class ReservedClientIdsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {8, 200})
-    @Tag("gate")
+    @Tag("slow")
     void aUserWithRandomIdsEvictsOnlyItsOwn(int idCharacters) {
         for (int i = 0; i < 2_000; i++) {
             visit(i + "-door", i % 2 == 0 ? "fleet" : "device" + i, 0, true);
@@ -131,7 +131,7 @@ class ReservedClientIdsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {50, 2_000})
-    @Tag("gate")
+    @Tag("slow")
     void manyUsersWithRandomIdsStayWithinTheLimit(int users) {
         visitWithRandomIds(users, 24);
 

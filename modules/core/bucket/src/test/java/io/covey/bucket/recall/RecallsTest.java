@@ -82,7 +82,7 @@ class RecallsTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("gate")
+    @Tag("slow")
     void aFleetLosesABroadcastInSlicesWithoutCopiesOfTheOthers(RecallScope scope) { // [broadcast cost]
         int devices = 5_000;
         IntStream.range(0, devices).forEach(i -> addDevice("d" + i, "all/+"));

@@ -242,7 +242,7 @@ class RetainedTest {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("slow")
     void pagesStayTrueWhileTopicsComeAndGo() {
         RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(SEED);
         TreeMap<String, String> naive = new TreeMap<>(TopicOrder.LEVEL_BY_LEVEL);
@@ -326,7 +326,7 @@ class RetainedTest {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("slow")
     void aNameAfterAWildcardIsFoundWhileItsIndexIsBuiltAndTopicsChange() {
         Random random = new Random(SEED);
         Set<String> topics = new TreeSet<>(TopicOrder.LEVEL_BY_LEVEL);

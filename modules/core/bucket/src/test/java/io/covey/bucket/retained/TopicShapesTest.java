@@ -49,7 +49,7 @@ class TopicShapesTest {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("slow")
     void noMatchingTopicIsMissedAndTheShapesStaySmall() {
         for (int seed = 0; seed < 40; seed++) {
             Random random = new Random(seed);

@@ -147,7 +147,7 @@ class LastConnectionsTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    @Tag("gate")
+    @Tag("slow")
     void recordsEqualAModelThroughRestartsAndAChangeOfThePartitionCount(long seed) {
         Random random = new Random(seed);
         bucket.varyingDormancy(seed);
@@ -326,7 +326,7 @@ class LastConnectionsTest {
         "false, false, 10.20.%d.%d:54321, 64",
         "false, true, '[2001:db8:1234:5678:9abc:def0:%x:%x]:54321', 128"
     })
-    @Tag("gate")
+    @Tag("slow")
     void anOfflineDeviceTakesLittleHeapAndIsChargedForIt(
             boolean persistent, boolean withCertificate, String address, long bytesMax) {
         int devices = 8_000;

@@ -113,7 +113,7 @@ class DormantSessionsTest {
     /** The filters have more wildcard patterns, and more sessions each, than are hashed. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    @Tag("gate")
+    @Tag("slow")
     void dormantFiltersMatchAndRouteLikeAPlainList(long seed) {
         Random random = new Random(seed);
         Map<String, List<String>> filters = new HashMap<>();

@@ -51,7 +51,7 @@ class FleetBacklogTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 10})
-    @Tag("gate")
+    @Tag("slow")
     void aSpilledFleetTakesTheMemoryOfAnEmptyOne(int messages) {
         long empty = prepare();
         SpilledQueues.names(0, messages).forEach(this::commandAll);
@@ -65,7 +65,7 @@ class FleetBacklogTest {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("slow")
     void theRunsOfSeveralOwnersAreMergedWhenMemoryIsShort() {
         long empty = prepare();
         for (String text : SpilledQueues.names(0, 3)) {

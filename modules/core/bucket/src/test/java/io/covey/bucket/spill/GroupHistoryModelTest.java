@@ -61,7 +61,7 @@ class GroupHistoryModelTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    @Tag("gate")
+    @Tag("slow")
     void aRewindDeliversItsCountInOrderBeforeTheBacklog(int seed) {
         Random random = new Random(seed);
         RandomSpills spills = new RandomSpills(random, bucket);

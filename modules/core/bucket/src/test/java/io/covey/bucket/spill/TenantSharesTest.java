@@ -57,7 +57,7 @@ class TenantSharesTest {
     /** Messages leave only at the front, so the queue's length shows which of the published ones it has. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4})
-    @Tag("gate")
+    @Tag("slow")
     void theChargesFollowSpillsLoadsEvictionsAndRestarts(int seed) {
         Random random = new Random(seed);
         TestBucket bucket = new TestBucket(new BucketLimits(1 << 20, 1 << 30, 1L << 40, 2)).varyingDormancy(seed);

@@ -156,7 +156,7 @@ class DiskJournalTest {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("slow")
     void aFullDiskIsToldBeforeAndAfterItIsFullAndWhatWasAppliedIsWrittenOnceThereIsSpace() {
         disk.room(30_000);
         TestNode node = new TestNode(disk, 3, OS, 5);

@@ -126,7 +126,7 @@ class PaddedLogTest {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("slow")
     void largeSyncsAreAppended() throws Exception {
         TestNode node = padded(new StorageSettings(Durability.FSYNC, 0, 8 << 20, 8 << 20, 600_000));
         node.remembers = false;
@@ -193,7 +193,7 @@ class PaddedLogTest {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("slow")
     void unsyncedSectorsInAnyOrderAreATornTail() throws Exception {
         TestNode node = padded(new StorageSettings(Durability.FSYNC, 0, 8 << 20, SEGMENT_BYTES, 600_000));
         syncedSteps(node, 30);

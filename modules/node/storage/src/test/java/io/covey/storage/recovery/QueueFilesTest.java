@@ -119,7 +119,7 @@ class QueueFilesTest {
         "delete, CURRENT, 0, 100",
         "delete, MANIFEST.*, 0, 45"
     })
-    @Tag("gate")
+    @Tag("slow")
     void damageIsDetectedAndRepairedFromAPeer(String action, String pattern, int index, int readablePercent)
             throws IOException {
         fill(pattern.endsWith("sst") ? SMALL_CHUNK : LARGE_CHUNK);
