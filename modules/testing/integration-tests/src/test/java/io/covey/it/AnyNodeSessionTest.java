@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -18,7 +17,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A session that is left at one node, gets messages through a second and is continued at a third: all of it is there, at once and in order. */
 @Timeout(240)
 @ExtendWith(HealthyCluster.class)
-@Tag("smoke")
 class AnyNodeSessionTest {
     private static final int NODES = 3;
     private static final int IN_FLIGHT = 4;

@@ -13,7 +13,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Timeout(240)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @ExtendWith(HealthyCluster.class)
-@Tag("smoke")
 class ClusterStoriesTest {
     private static final int MESSAGES = 60;
 
