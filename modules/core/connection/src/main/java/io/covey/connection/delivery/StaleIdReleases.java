@@ -16,7 +16,7 @@ import java.util.SequencedMap;
  * [MQTT-4.3.3-10]. Any identifier can be among them, so skipping some would only postpone the loss.
  *
  * <p>A message waits for the PUBCOMP, and then until its bucket has recorded that. Otherwise the next connection could
- * not tell whether a PUBREL frees a stale identifier, or ends the flow of a message that it is about to resend.
+ * not distinguish a PUBREL that frees a stale identifier from one that completes a message that it is about to resend.
  */
 final class StaleIdReleases {
     private final ConnectionEffects effects;
